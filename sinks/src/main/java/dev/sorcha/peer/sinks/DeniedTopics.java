@@ -2,6 +2,7 @@ package dev.sorcha.peer.sinks;
 
 import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Topic;
+import dev.sorcha.peer.sinks.packets.MqttExpiry;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.sorcha.peer.sinks;
 
-import dev.sorcha.peer.sinks.MqttArrival.Kind;
 import dev.sorcha.peer.sinks.MqttReport.Skip;
+import dev.sorcha.peer.sinks.packets.MqttArrival;
+import dev.sorcha.peer.sinks.packets.MqttArrival.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

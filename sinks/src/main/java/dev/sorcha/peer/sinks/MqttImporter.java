@@ -6,6 +6,7 @@ import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.sinks.MqttReport.Skip;
+import dev.sorcha.peer.sinks.packets.MqttArrival;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

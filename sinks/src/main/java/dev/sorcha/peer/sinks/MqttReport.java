@@ -1,5 +1,6 @@
 package dev.sorcha.peer.sinks;
 
+import dev.sorcha.peer.sinks.packets.MqttArrival;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashSet;

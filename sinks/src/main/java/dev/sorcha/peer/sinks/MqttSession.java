@@ -14,6 +14,8 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import dev.sorcha.peer.sinks.MqttImporter.Mode;
 import dev.sorcha.peer.sinks.MqttImporter.Route;
+import dev.sorcha.peer.sinks.packets.MqttArrival;
+import dev.sorcha.peer.sinks.packets.MqttChannel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

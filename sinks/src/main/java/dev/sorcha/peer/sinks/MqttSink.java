@@ -7,6 +7,8 @@ import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Message;
+import dev.sorcha.peer.sinks.packets.MqttExpiry;
+import dev.sorcha.peer.sinks.packets.MqttLoopMark;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

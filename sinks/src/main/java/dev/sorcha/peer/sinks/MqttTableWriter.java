@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Values;
+import dev.sorcha.peer.sinks.packets.MqttArrival;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.sinks.StrictBroker.Publication;
+import dev.sorcha.peer.sinks.packets.MqttLoopMark;
 import dev.sorcha.peer.support.ApiClient;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,9 @@ package dev.sorcha.peer.node.api.http;
 
 import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.dashboard.Dashboard;
+import dev.sorcha.peer.node.api.http.network.InvitationRoutes;
+import dev.sorcha.peer.node.api.http.network.NetworkRoutes;
+import dev.sorcha.peer.node.api.http.network.NetworkStatusRoute;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.publishing.Uploads;

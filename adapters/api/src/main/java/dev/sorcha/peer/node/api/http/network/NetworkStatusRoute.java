@@ -1,4 +1,4 @@
-package dev.sorcha.peer.node.api.http;
+package dev.sorcha.peer.node.api.http.network;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeSummary;
@@ -38,19 +38,19 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The route that lists the health of every member of the network, and the links between them. */
-final class NetworkStatusRoute {
+public final class NetworkStatusRoute {
 
   private final NodeMonitor monitor;
   private final Admin admin;
   private final ContentCounter counter;
 
-  NetworkStatusRoute(Services services) {
+  public NetworkStatusRoute(Services services) {
     this.monitor = services.monitor();
     this.admin = services.admin();
     this.counter = services.contents();
   }
 
-  void show(Context ctx) {
+  public void show(Context ctx) {
     NetworkAdmin.View view = admin.network().view();
     Map<PeerId, Member> admitted = new LinkedHashMap<>();
     Map<PeerId, LeafRights> leaves = new LinkedHashMap<>();

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sinks;
+package dev.sorcha.peer.sinks.packets;
 
 import com.hivemq.client.internal.mqtt.MqttClientConnectionConfig;
 import com.hivemq.client.internal.mqtt.datatypes.MqttUserPropertiesImpl;
@@ -11,7 +11,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import com.hivemq.client.mqtt.lifecycle.MqttClientConnectedContext;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import dev.sorcha.peer.sinks.MqttArrival.Kind;
+import dev.sorcha.peer.sinks.packets.MqttArrival.Kind;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  * library has no public way to pause reading, to see a packet's ID or subscription, or to let go of
  * a message before its acknowledgement.
  */
-final class MqttChannel extends ChannelDuplexHandler {
+public final class MqttChannel extends ChannelDuplexHandler {
 
   /** The library, and so version 0.4.0, gives all filters the identifier 1. */
   private static final int FIRST_SUBSCRIPTION_ID = 2;
@@ -44,7 +44,7 @@ final class MqttChannel extends ChannelDuplexHandler {
   private final BooleanSupplier mayRead;
 
   /** Must be called on the thread of the sockets, which also calls both functions. */
-  MqttChannel(
+  public MqttChannel(
       MqttClientConnectedContext context,
       List<MqttTopicFilter> filters,
       Consumer<MqttArrival> receiver,
@@ -59,7 +59,7 @@ final class MqttChannel extends ChannelDuplexHandler {
     MqttPropertyFilter.install(channel);
   }
 
-  static Channel socketOf(MqttClientConnectedContext context) {
+  public static Channel socketOf(MqttClientConnectedContext context) {
     return configOf(context).getChannel();
   }
 
@@ -134,7 +134,7 @@ final class MqttChannel extends ChannelDuplexHandler {
   }
 
   /** Sends acknowledgements, if any, and then goes on reading if that is allowed. */
-  void release(List<Integer> packetIds) {
+  public void release(List<Integer> packetIds) {
     try {
       channel.eventLoop().execute(() -> writeAll(packetIds));
     } catch (RejectedExecutionException ended) {
@@ -157,7 +157,7 @@ final class MqttChannel extends ChannelDuplexHandler {
   }
 
   /** Closes the socket, and returns when no further message can arrive. */
-  void close() {
+  public void close() {
     if (channel.isOpen()) {
       var _ = channel.close().awaitUninterruptibly(CLOSE_MILLIS);
     }

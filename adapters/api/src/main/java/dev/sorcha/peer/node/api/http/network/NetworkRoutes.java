@@ -1,7 +1,7 @@
-package dev.sorcha.peer.node.api.http;
+package dev.sorcha.peer.node.api.http.network;
 
-import static dev.sorcha.peer.node.api.http.NetworkRequests.bad;
-import static dev.sorcha.peer.node.api.http.NetworkRequests.orRefuse;
+import static dev.sorcha.peer.node.api.http.network.NetworkRequests.bad;
+import static dev.sorcha.peer.node.api.http.network.NetworkRequests.orRefuse;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Removal;
@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Routes about the network of the node: its members and its authority. */
-final class NetworkRoutes {
+public final class NetworkRoutes {
 
   /** Room for a key file of 16 KiB and the other members of the request. */
   private static final int MAX_TAKE_OVER_BYTES = 32_768;
@@ -39,12 +39,12 @@ final class NetworkRoutes {
   private final NodeMonitor monitor;
   private final Admin admin;
 
-  NetworkRoutes(Services services) {
+  public NetworkRoutes(Services services) {
     this.monitor = services.monitor();
     this.admin = services.admin();
   }
 
-  void show(Context ctx) {
+  public void show(Context ctx) {
     HttpListener.json(ctx, 200, describe());
   }
 
@@ -74,11 +74,11 @@ final class NetworkRoutes {
         view.rootUntil().map(Instant::toEpochMilli).orElse(null));
   }
 
-  void members(Context ctx) {
+  public void members(Context ctx) {
     HttpListener.json(ctx, 200, list(admin.network().members()));
   }
 
-  void changeRights(Context ctx) throws IOException {
+  public void changeRights(Context ctx) throws IOException {
     JsonBody asked =
         JsonBody.read(
             ctx,
@@ -182,7 +182,7 @@ final class NetworkRoutes {
         member.leaf().map(NetworkJson.Rights::of).orElse(null));
   }
 
-  void remove(Context ctx) throws IOException {
+  public void remove(Context ctx) throws IOException {
     Optional<JsonBody> asked =
         JsonBody.readIfAny(
             ctx, NetworkRequests.MAX_BYTES, "{\"reason\":\"laptop stolen\"}", "reason", "by");
@@ -202,14 +202,14 @@ final class NetworkRoutes {
             "member-removal/v1", row(removed, signs(List.of()), monitor.names())));
   }
 
-  void changeKey(Context ctx) {
+  public void changeKey(Context ctx) {
     HttpListener.json(
         ctx,
         200,
         new NetworkJson.Changed("key-change/v1", orRefuse(admin.network()::changeKey).hex()));
   }
 
-  void takeOver(Context ctx) throws IOException {
+  public void takeOver(Context ctx) throws IOException {
     JsonBody asked =
         JsonBody.read(
             ctx,
@@ -235,7 +235,7 @@ final class NetworkRoutes {
         }));
   }
 
-  void renewRoot(Context ctx) throws IOException {
+  public void renewRoot(Context ctx) throws IOException {
     String by = NetworkRequests.by(ctx);
     HttpListener.json(
         ctx,

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sinks;
+package dev.sorcha.peer.sinks.packets;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import dev.sorcha.peer.client.Delivery;
@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Converts between a deadline and the Message Expiry Interval of MQTT 5, in whole seconds. */
-final class MqttExpiry {
+public final class MqttExpiry {
 
   /** The interval has four bytes. */
   private static final long MAX_SECONDS = 0xffff_ffffL;
@@ -17,7 +17,7 @@ final class MqttExpiry {
   private MqttExpiry() {}
 
   /** Rounds down, so that the broker's deadline is not the later one; empty without a deadline. */
-  static OptionalLong secondsLeft(Message message) {
+  public static OptionalLong secondsLeft(Message message) {
     if (message.expiresAt().isEmpty()) {
       return OptionalLong.empty();
     }
@@ -34,7 +34,7 @@ final class MqttExpiry {
   }
 
   /** Whether no whole second is left. Mosquitto would take an interval of 0 for none. */
-  static boolean isOver(Delivery delivery) {
+  public static boolean isOver(Delivery delivery) {
     return secondsLeft(delivery.message().orElseThrow()).orElse(1) == 0;
   }
 }

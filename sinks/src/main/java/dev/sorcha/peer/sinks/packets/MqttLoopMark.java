@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sinks;
+package dev.sorcha.peer.sinks.packets;
 
 import java.util.Map;
 import java.util.Set;
@@ -7,12 +7,12 @@ import java.util.Set;
  * The user property by which a route recognises a message that any bridge has written. It is bound
  * to the topic and the payload, so a device's reply does not inherit it by copying the properties.
  */
-final class MqttLoopMark {
+public final class MqttLoopMark {
 
-  static final String NAME = "sorcha-mark";
+  public static final String NAME = "sorcha-mark";
 
   /** A further property, by which an {@link MqttMirror} recognises its own retained messages. */
-  static final String OWNER = "sorcha-retained-by";
+  public static final String OWNER = "sorcha-retained-by";
 
   /** A bridge of version 0.4.0 writes these, but no mark. */
   private static final Set<String> RELEASED_NAMES = Set.of("sorcha-id", "sorcha-topic");
@@ -25,7 +25,7 @@ final class MqttLoopMark {
   }
 
   /** Returns the topic's length and a checksum. RabbitMQ turns dots into slashes, so this does. */
-  static String of(String topic, byte[] payload) {
+  public static String of(String topic, byte[] payload) {
     return "%s-%08x"
         .formatted(topic.length(), MqttArrival.checksum(topic.replace('.', '/'), payload));
   }

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.node.api.http;
+package dev.sorcha.peer.node.api.http.network;
 
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sinks;
+package dev.sorcha.peer.sinks.packets;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  *     when it sends a packet again
  */
 @SuppressWarnings("ArrayRecordComponent") // Nothing compares arrivals, and a copy may take 11 MiB.
-record MqttArrival(
+public record MqttArrival(
     String topic,
     byte[] payload,
     int packetId,
@@ -36,7 +36,7 @@ record MqttArrival(
   private static final int OVERHEAD_BYTES = 300;
 
   /** Why a message has reached the route. */
-  enum Kind {
+  public enum Kind {
     /** It matches one of the route's filters. */
     MATCHING,
     /** It matches none, so the broker has renamed it, or does not tell its subscription. */
@@ -52,19 +52,19 @@ record MqttArrival(
   }
 
   /** Returns an upper bound of its size in a batch, which is also about its memory. */
-  int sizeBytes() {
+  public int sizeBytes() {
     return OVERHEAD_BYTES + topic.getBytes(UTF_8).length + payload.length;
   }
 
-  boolean needsAcknowledgement() {
+  public boolean needsAcknowledgement() {
     return packetId != NO_ID;
   }
 
-  long checksum() {
+  public long checksum() {
     return checksum(topic, payload);
   }
 
-  static long checksum(String topic, byte[] payload) {
+  public static long checksum(String topic, byte[] payload) {
     CRC32C sum = new CRC32C();
     sum.update(topic.getBytes(UTF_8));
     sum.update(0);
@@ -72,13 +72,13 @@ record MqttArrival(
     return sum.getValue();
   }
 
-  MqttArrival withKind(Kind other) {
+  public MqttArrival withKind(Kind other) {
     return new MqttArrival(
         topic, payload, packetId, isResent, isRetained, expiresAt, other, arrivedNanos);
   }
 
   /** Returns it for the time after its connection. */
-  MqttArrival withoutPacketId() {
+  public MqttArrival withoutPacketId() {
     return new MqttArrival(
         topic, payload, NO_ID, isResent, isRetained, expiresAt, kind, arrivedNanos);
   }

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.node.api.http;
+package dev.sorcha.peer.node.api.http.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.sorcha.peer.sinks;
+package dev.sorcha.peer.sinks.packets;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -32,7 +32,7 @@ import java.util.Set;
  *
  * <p>It replaces an invalid topic for the same reason. RabbitMQ passes on any bytes as a topic.
  */
-record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDecoder {
+public record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDecoder {
 
   // The identifiers of MQTT 5, section 2.2.2.2.
   private static final int PAYLOAD_FORMAT = 0x01;
@@ -50,7 +50,7 @@ record MqttPropertyFilter(MqttMessageDecoder decoder) implements MqttMessageDeco
   private static final String UNFIT = "\u0001";
 
   /** Takes effect for the packets after the CONNACK. All connections share their decoders. */
-  static synchronized void install(Channel connection) {
+  public static synchronized void install(Channel connection) {
     try {
       Object table = read(MqttDecoder.class, connection.pipeline().get(MqttDecoder.class));
       var decoders = (MqttMessageDecoder[]) read(MqttMessageDecoders.class, table);

@@ -1,7 +1,7 @@
-package dev.sorcha.peer.node.api.http;
+package dev.sorcha.peer.node.api.http.network;
 
-import static dev.sorcha.peer.node.api.http.NetworkRequests.bad;
-import static dev.sorcha.peer.node.api.http.NetworkRequests.orRefuse;
+import static dev.sorcha.peer.node.api.http.network.NetworkRequests.bad;
+import static dev.sorcha.peer.node.api.http.network.NetworkRequests.orRefuse;
 
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.model.PeerAddress;
@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Routes that list, make and withdraw the invitations of a private network. */
-final class InvitationRoutes {
+public final class InvitationRoutes {
 
   private static final Duration MAX_VALIDITY = Duration.ofDays(30);
   private static final Duration DEFAULT_VALIDITY = Duration.ofHours(1);
@@ -33,16 +33,16 @@ final class InvitationRoutes {
   private final Admin admin;
   private final NodeMonitor monitor;
 
-  InvitationRoutes(Services services) {
+  public InvitationRoutes(Services services) {
     this.admin = services.admin();
     this.monitor = services.monitor();
   }
 
-  void list(Context ctx) {
+  public void list(Context ctx) {
     respond(ctx, admin.network().invitations());
   }
 
-  void invite(Context ctx) throws IOException {
+  public void invite(Context ctx) throws IOException {
     JsonBody asked =
         JsonBody.read(
             ctx,
@@ -129,7 +129,7 @@ final class InvitationRoutes {
     return Math.toIntExact(value);
   }
 
-  void withdraw(Context ctx) throws IOException {
+  public void withdraw(Context ctx) throws IOException {
     String by = NetworkRequests.by(ctx);
     respond(ctx, orRefuse(() -> admin.network().withdraw(ctx.pathParam("invitation"), by)));
   }
