@@ -2,6 +2,8 @@ package dev.sorcha.peer.node.cli.credentials;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.node.api.auth.Grant;
+import dev.sorcha.peer.node.api.auth.TokenFile;
 import dev.sorcha.peer.node.cli.CommandRun;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.nio.file.Files;
@@ -80,8 +82,8 @@ final class TokenCommandTest {
       var _ = threads.invokeAll(commands);
     }
 
-    assertThat(Files.readAllLines(folder.resolve("api.tokens")))
-        .map(line -> line.substring(0, line.indexOf(' ')))
+    assertThat(TokenFile.read(folder.resolve("api.tokens")))
+        .map(Grant::name)
         .containsExactlyInAnyOrder("a", "b", "c", "d", "e");
   }
 
