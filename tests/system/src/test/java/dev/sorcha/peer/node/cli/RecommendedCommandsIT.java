@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,7 +62,9 @@ final class RecommendedCommandsIT {
   @BeforeAll
   static void start() throws Exception {
     nodes = new LocalNodes(root);
-    PeerNode alder = nodes.start("alder", changes -> {});
+    PeerNode alder =
+        nodes.start(
+            "alder", changes -> changes.topics = changes.topics.withValues(List.of("orders")));
     PeerNode birch =
         nodes.start(
             "birch", changes -> changes.bootstrap = LocalNodes.at(alder.peerAddress().port()));
@@ -82,12 +85,16 @@ final class RecommendedCommandsIT {
             "orders",
             "%s",
             "orders",
+            "%1$s",
+            "orders",
+            "%2$s",
+            birch.id().hex(),
             "CODE",
             "net.offline",
             "BACKUP",
             root.resolve("backup").toString(),
             "FILE",
-            Files.writeString(root.resolve("file"), "x").toString());
+            Files.writeString(root.resolve("file"), "{\"tea\": \"270\"}").toString());
   }
 
   @AfterAll
