@@ -6,7 +6,7 @@ import type { Subscription } from "./subscription.js";
 const MAX_SEQUENCES = 4_096;
 
 interface Pending {
-  readonly sequence: number;
+  readonly sequences: number[];
   readonly rewoundAt: number | undefined;
   readonly deadline: number;
   readonly resolve: (saved: boolean) => void;
@@ -18,14 +18,30 @@ export class Acknowledgements {
   readonly #subscription: Subscription;
   readonly #pending = new Set<Pending>();
   #sender: AbortController | undefined;
+  /** The call of `share` that further sequences may join, until the next request begins. */
+  #gathering: { sequences: number[]; rewoundAt: number; saved: Promise<boolean> } | undefined;
 
   constructor(subscription: Subscription) {
     this.#subscription = subscription;
   }
 
+  /**
+   * Like `add`, for a caller that always passes the same signal. An exclusive subscriber's sequences that will share a
+   * request also share the returned promise, because a promise for each message costs more than reading it.
+   */
+  share(sequence: number, rewoundAt: number, signal: AbortSignal): Promise<boolean> {
+    if (this.#gathering?.rewoundAt === rewoundAt && !this.#subscription.shared) {
+      this.#gathering.sequences.push(sequence);
+    } else {
+      const sequences = [sequence];
+      this.#gathering = { sequences, rewoundAt, saved: this.add(sequences, rewoundAt, signal) };
+    }
+    return this.#gathering.saved;
+  }
+
   /** Returns whether the node saved the acknowledgement. Throws a temporary failure once the patience is over. */
   async add(
-    sequence: number,
+    sequences: number[],
     rewoundAt: number | undefined,
     signal: AbortSignal | undefined,
     patienceMillis = Infinity,
@@ -33,7 +49,7 @@ export class Acknowledgements {
     signal?.throwIfAborted();
     let pending: Pending | undefined;
     const outcome = new Promise<boolean>((resolve, reject) => {
-      pending = { sequence, rewoundAt, deadline: Date.now() + patienceMillis, resolve, reject };
+      pending = { sequences, rewoundAt, deadline: Date.now() + patienceMillis, resolve, reject };
       this.#pending.add(pending);
     });
     if (this.#sender === undefined) {
@@ -55,10 +71,11 @@ export class Acknowledgements {
     // An exclusive subscriber sends only its highest sequence.
     const max = this.#subscription.shared ? MAX_SEQUENCES : Infinity;
     for (let failures = 0; !signal.aborted && this.#pending.size > 0; ) {
+      this.#gathering = undefined;
       const [first] = this.#pending;
       const batch = [...this.#pending].filter((each) => each.rewoundAt === first?.rewoundAt).slice(0, max);
       try {
-        const sequences = batch.map((each) => each.sequence);
+        const sequences = batch.flatMap((each) => each.sequences);
         const saved = await this.#subscription.acknowledge(sequences, first?.rewoundAt, signal);
         failures = 0;
         for (const each of batch) {

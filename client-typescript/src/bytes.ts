@@ -13,7 +13,8 @@ export function copyOf(what: string, payload: unknown): Uint8Array {
     return Buffer.from(payload);
   }
   if (ArrayBuffer.isView(payload)) {
-    return new Uint8Array(payload.buffer, payload.byteOffset, payload.byteLength).slice();
+    // Small buffers come from a pool, whereas each typed array would need native memory of its own.
+    return Buffer.from(new Uint8Array(payload.buffer, payload.byteOffset, payload.byteLength));
   }
   if (types.isAnyArrayBuffer(payload)) {
     return new Uint8Array(payload).slice();

@@ -70,8 +70,9 @@ export class Consumer {
 
   /** The failed deliveries, by hash. */
   readonly #failures = new Map<string, Failure>();
-  /** The acknowledgements in flight, by sequence. */
+  /** The acknowledgements in flight, by their first sequence. Those of a shared subscriber have only one. */
   readonly #unsaved = new Map<number, Promise<void>>();
+  #newestOutcome: Promise<boolean> | undefined;
 
   /** Recognises a `close()` from inside the running handler, which must not wait for that handler. */
   readonly #caller = new AsyncLocalStorage<Delivery | Gap>();
@@ -216,8 +217,8 @@ export class Consumer {
         await (gap ? this.#handleGap(gap) : feed.changed(signal, next));
         continue;
       }
-      const delivery = await feed.load(next, signal);
-      if (!(await this.#subscription.extend(next, signal)) && feed.latest(next) === next) {
+      const delivery = next.content ?? (await feed.load(next, signal));
+      if (this.#subscription.shared && !(await this.#subscription.extend(next, signal)) && feed.latest(next) === next) {
         feed.remove(next);
         continue;
       }
@@ -402,7 +403,12 @@ export class Consumer {
   }
 
   #acknowledge(sequence: number, rewoundAt: number): void {
-    const sent = this.#acknowledgements.add(sequence, rewoundAt, this.#disconnect.signal).catch((refusal: unknown) => {
+    const outcome = this.#acknowledgements.share(sequence, rewoundAt, this.#disconnect.signal);
+    if (outcome === this.#newestOutcome) {
+      return;
+    }
+    this.#newestOutcome = outcome;
+    const sent = outcome.catch((refusal: unknown) => {
       if (!this.#disconnect.signal.aborted) {
         this.#fail(refusal);
       }

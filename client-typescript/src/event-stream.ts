@@ -45,7 +45,7 @@ export class EventParser {
           this.#partialLength += end - at;
         } else {
           this.#afterCarriageReturn = bytes[end] === CARRIAGE_RETURN;
-          events.push(...this.#read(this.#completeLine(bytes.subarray(at, end))));
+          events.push(...this.#read(this.#completeLine(bytes, at, end)));
         }
         at = end + 1;
       }
@@ -56,8 +56,11 @@ export class EventParser {
     return events;
   }
 
-  #completeLine(rest: Buffer): string {
-    const line = (this.#partialLength === 0 ? rest : Buffer.concat([...this.#partialLine.splice(0), rest])).toString();
+  #completeLine(bytes: Buffer, start: number, end: number): string {
+    const line =
+      this.#partialLength === 0
+        ? bytes.toString("utf8", start, end)
+        : Buffer.concat([...this.#partialLine.splice(0), bytes.subarray(start, end)]).toString();
     const hasByteOrderMark = this.#isFirstLine && line.startsWith("\uFEFF");
     this.#partialLength = 0;
     this.#isFirstLine = false;
@@ -101,8 +104,9 @@ export class EventParser {
 
 /** Returns the index of the next line end, or the length if there is none. */
 function lineEnd(bytes: Buffer, start: number): number {
-  const lineFeed = bytes.indexOf(LINE_FEED, start);
-  const end = lineFeed < 0 ? bytes.length : lineFeed;
-  const carriageReturn = bytes.subarray(start, end).indexOf(CARRIAGE_RETURN);
-  return carriageReturn < 0 ? end : start + carriageReturn;
+  let end = start;
+  while (end < bytes.length && bytes[end] !== LINE_FEED && bytes[end] !== CARRIAGE_RETURN) {
+    end++;
+  }
+  return end;
 }

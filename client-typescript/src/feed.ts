@@ -4,7 +4,7 @@ import { type Delivery, parsePage } from "./deliveries.js";
 import { PeerError } from "./errors.js";
 import { EventParser, type ServerEvent } from "./event-stream.js";
 import { type Gap, gapOf } from "./gap.js";
-import { type MessageDelivery, parseMessage, type Selection } from "./messages.js";
+import { type MessageDelivery, MessageParser, type Selection } from "./messages.js";
 import { abortable } from "./signals.js";
 
 /** The node sends a line every ten seconds. */
@@ -35,6 +35,7 @@ export class Feed {
   readonly #response: IncomingMessage;
   readonly #rows = new Map<number, Row>();
   readonly #ofMessages: boolean;
+  readonly #messages = new MessageParser();
   #queuedBytes = 0;
   #page = new Map<number, Delivery>();
   #end: PeerError | undefined;
@@ -54,7 +55,7 @@ export class Feed {
     onRetry: (sequence: number) => void = () => {},
   ): Promise<Feed> {
     const path = selection
-      ? `/messages/stream?topics=${selection.topics}&strangers=${selection.strangers}&raw=true&gaps=true&${query}`
+      ? `/messages/stream?topics=${selection.topics}&strangers=${selection.strangers}&raw=true&compact=true&gaps=true&${query}`
       : `/transactions/stream?gaps=true&${query}`;
     const options = { signal, silenceMillis: SILENCE_TIMEOUT_MILLIS };
     return new Feed(api, await api.open("GET", path, options).catch(explain), selection !== undefined, onRetry);
@@ -89,8 +90,8 @@ export class Feed {
     if (this.#end) {
       return;
     }
-    if (type === "message" && this.#ofMessages) {
-      const content = parseMessage(data, payload);
+    if ((type === "message" || type === "next") && this.#ofMessages) {
+      const content = type === "next" ? this.#messages.parseNext(data, payload) : this.#messages.parse(data, payload);
       const { sequence, hash, retry } = content;
       if (content.gap) {
         this.#pendingGap = undefined;

@@ -96,19 +96,50 @@ interface MessageJson extends Omit<Message, "order" | "bytes" | "text" | "missin
   readonly missing?: readonly Missing[];
 }
 
-/** Reads the node's JSON of a message, which has the payload unless that came raw. */
-export function parseMessage(event: string, raw: Buffer | undefined): MessageDelivery {
-  const json = JSON.parse(event) as MessageJson;
+/** All messages share this getter. One in an object literal would give each message a hidden class of its own. */
+const TEXT: PropertyDescriptor = {
+  enumerable: true,
+  configurable: true,
+  get(this: Message): string {
+    return this.bytes.toString();
+  },
+};
+
+/** Reads the messages of one stream. */
+export class MessageParser {
+  #previous: MessageJson | undefined;
+
+  /** Reads the node's JSON of a message, which has the payload unless that came raw. */
+  parse(event: string, raw: Buffer | undefined): MessageDelivery {
+    const json = JSON.parse(event) as MessageJson;
+    const { gap: _gap, missing: _missing, beganEarlier: _beganEarlier, text: _text, data: _data, ...shared } = json;
+    this.#previous = shared;
+    return deliveryOf(json, raw);
+  }
+
+  /** Reads an event `next`, which stands for a further message of the same request. */
+  parseNext(id: string, raw: Buffer | undefined): MessageDelivery {
+    if (!this.#previous) {
+      throw new Error("an event continues no message");
+    }
+    const { position, number, requestIndex = 0 } = this.#previous;
+    const changes = { id, position: position + 1, number: number + 1, requestIndex: requestIndex + 1 };
+    return deliveryOf(Object.assign(this.#previous, changes), raw);
+  }
+}
+
+/** The message shares no object with others, because a handler may change it. */
+function deliveryOf(json: MessageJson, raw: Buffer | undefined): MessageDelivery {
   if (!Number.isSafeInteger(json.position) || (!raw && typeof (json.text ?? json.data) !== "string")) {
     throw new Error("an event has no position or no payload");
   }
   const bytes = raw ?? (json.text === undefined ? Buffer.from(json.data ?? "", "base64") : Buffer.from(json.text));
   const gap = gapOf(json.gap);
-  const message: Message = {
+  const members: Omit<Message, "text"> = {
     position: json.position,
     id: json.id,
     topic: json.topic,
-    origin: json.origin,
+    origin: { ...json.origin },
     keyStatus: json.keyStatus === "valid" || json.keyStatus === "retired" ? json.keyStatus : "unknown",
     epoch: json.epoch,
     number: json.number,
@@ -118,11 +149,8 @@ export function parseMessage(event: string, raw: Buffer | undefined): MessageDel
     receivedAt: json.receivedAt,
     application: json.application,
     envelope: json.envelope,
-    headers: json.headers,
+    headers: { ...json.headers },
     bytes,
-    get text() {
-      return bytes.toString();
-    },
     missing: json.missing ?? [],
     ...(gap && { gap }),
     ...(json.deliveries !== undefined && { deliveries: json.deliveries }),
@@ -133,6 +161,7 @@ export function parseMessage(event: string, raw: Buffer | undefined): MessageDel
     ...(json.rewoundAt !== undefined && { rewoundAt: json.rewoundAt }),
     ...(json.idempotencyKey && { idempotencyKey: json.idempotencyKey, requestIndex: json.requestIndex ?? 0 }),
   };
+  const message = Object.defineProperty(members, "text", TEXT) as Message;
   const { retry } = json;
   return { sequence: message.position, hash: message.id, bytes, message, ...(gap && { gap }), ...(retry && { retry }) };
 }

@@ -5,7 +5,7 @@ import type { Outgoing } from "./outgoing.js";
 import { type Outcome, postBulk, postByTopic, type PublishReceipt } from "./publish-routes.js";
 import { abortable, onAbort } from "./signals.js";
 import { type OpenBatch, TopicQueue } from "./topic-queue.js";
-import { warningAtExit } from "./unsent.js";
+import { onCallEnded, onCallOpened } from "./unsent.js";
 
 /** A larger message goes by itself, to the route of its topic. */
 const MAX_BULK_BYTES = 512 << 10;
@@ -56,14 +56,16 @@ export class Publications {
     const queue = this.#queues.get(topic) ?? new TopicQueue(topic);
     this.#queues.set(topic, queue);
     const receipt = new Promise<PublishReceipt>((resolve, reject) =>
-      queue.add({ ...message, signal, resolve, reject }, lingerMillis, () => this.#stopLingering(queue)),
+      queue.add(Object.assign(message, { signal, resolve, reject }), lingerMillis, () => this.#stopLingering(queue)),
     );
-    const call = warningAtExit(abortable(receipt, signal));
+    const call = abortable(receipt, signal);
+    onCallOpened();
     queue.calls.add(call);
     this.#offer(queue);
     try {
       return await call;
     } finally {
+      onCallEnded();
       queue.calls.delete(call);
       // A cancelled request may still arrive, so it runs on while later messages wait behind it.
       if (queue.calls.size === 0) {

@@ -125,7 +125,7 @@ export class Subscriber {
       grace = setTimeout(giveUp, ABORT_GRACE_MILLIS);
     });
     try {
-      return await this.#acknowledgements.add(sequence, rewoundAt, wait.signal, this.#subscription.api.patienceMillis);
+      return await this.#acknowledgements.add([sequence], rewoundAt, wait.signal, this.#subscription.api.patienceMillis);
     } catch (failure) {
       signal?.throwIfAborted();
       if (!wait.signal.aborted && !(failure instanceof PeerError && failure.isTemporary)) {

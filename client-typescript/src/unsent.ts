@@ -8,16 +8,21 @@ function warnAtExit(): void {
   );
 }
 
-/** Waits for a call. An open call keeps the process alive, except after `process.exit` or an uncaught error. */
-export async function warningAtExit<T>(call: Promise<T>): Promise<T> {
+/** An open call keeps the process alive, except after `process.exit` or an uncaught error. */
+export function onCallOpened(): void {
   if (count++ === 0) {
     process.on("exit", warnAtExit);
   }
-  try {
-    return await call;
-  } finally {
-    if (--count === 0) {
-      process.off("exit", warnAtExit);
-    }
+}
+
+export function onCallEnded(): void {
+  if (--count === 0) {
+    process.off("exit", warnAtExit);
   }
+}
+
+/** Waits for a call, and counts it as open meanwhile. */
+export function warningAtExit<T>(call: Promise<T>): Promise<T> {
+  onCallOpened();
+  return call.finally(onCallEnded);
 }

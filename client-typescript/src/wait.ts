@@ -30,5 +30,5 @@ export function waitQuery(wait: Wait | undefined): string {
     throw new TypeError("wait (expected: Wait.custody() or Wait.copies(n))");
   }
   const kind = wait.isStrict ? "strict" : "custody";
-  return `?${new URLSearchParams({ wait: kind, copies: String(wait.copies), seconds: String(wait.seconds) })}`;
+  return `?wait=${kind}&copies=${encodeURIComponent(wait.copies)}&seconds=${encodeURIComponent(wait.seconds)}`;
 }

@@ -54,6 +54,26 @@ test("the log names a message by its short ID", async (t) => {
   assert.match(console.warn.mock.calls[0].arguments[0], /failed on 1032ab75da, attempt 1/);
 });
 
+test("a compact event continues the message before it, without its losses or a handler's changes", async (t) => {
+  const missing = [{ epoch: "e", first: 1, last: 4 }];
+  const first = { number: 5, idempotencyKey: "k", headers: { unit: "kg" }, missing, beganEarlier: true };
+  const next = (position) => `event: next\ndata: ${idOf(position)}\nbytes: 2\nm${position}\n\n`;
+  const { node } = await subscriberOf(t, event(1, first) + next(2) + next(3));
+  const read = [];
+  for await (const message of new PeerClient(node).topic("stock.eu").messagesAfter(0)) {
+    const { id, position, number, requestIndex, text, headers, beganEarlier } = { ...message };
+    read.push([id, position, number, requestIndex, text, headers.unit, message.missing, beganEarlier]);
+    headers.unit = "g";
+    if (position === 3) break;
+  }
+
+  assert.deepEqual(read, [
+    [idOf(1), 1, 5, 0, "m1", "kg", missing, true],
+    [idOf(2), 2, 6, 1, "m2", "kg", [], undefined],
+    [idOf(3), 3, 7, 2, "m3", "kg", [], undefined],
+  ]);
+});
+
 const FUTURE = 4e12;
 
 test("a message that the node has flagged reaches no handler, and its rejection may be only counted", async (t) => {
@@ -267,7 +287,7 @@ test("a reader reconnects with the position and ID of its last message", async (
   assert.equal((await messages.next()).value.text, "m7");
   assert.deepEqual([...(await messages.next()).value.bytes], [0xff, 0]);
   await messages.return();
-  const path = "GET /api/v1/messages/stream?topics=stock.*,orders&strangers=true&raw=true&gaps=true";
+  const path = "GET /api/v1/messages/stream?topics=stock.*,orders&strangers=true&raw=true&compact=true&gaps=true";
   assert.deepEqual(node.requests, [`${path}&after=0`, `${path}&after=7&afterId=${idOf(7)}`]);
 });
 
