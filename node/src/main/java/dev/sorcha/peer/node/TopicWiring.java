@@ -64,7 +64,7 @@ final class TopicWiring {
         new TopicContext(
             dataDir,
             store,
-            new EnvelopeSigner(
+            EnvelopeSigner.preferringNative(
                 new KeyPair(identity.certificate().getPublicKey(), identity.key()), signatures),
             setup.rules().network(),
             networks,

@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.util.Optional;
 import org.bouncycastle.crypto.digests.NullDigest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
@@ -19,8 +20,10 @@ import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs with the key of this node. ECDSA is deterministic (RFC 6979), so a machine that is cloned
- * with its random generator reveals nothing about the key. One thread signs.
+ * Signs with the key of this node. One thread signs.
+ *
+ * <p>A machine that is cloned with its random generator reveals nothing about the key: Bouncy
+ * Castle derives the nonce from the key and the hash (RFC 6979), and AWS-LC mixes both into it.
  */
 public final class EnvelopeSigner {
 
@@ -32,7 +35,21 @@ public final class EnvelopeSigner {
   /** Parsed on first use, so that a node without topics does not load the library. */
   private @Nullable AsymmetricKeyParameter parsed;
 
+  /** Whether the next signature begins with an attempt to load the native library. */
+  private boolean triesNative;
+
+  private Optional<Signature> nativeSigner = Optional.empty();
+
+  /** Returns a signer that uses native code where that loads. Its signatures are not repeatable. */
+  public static EnvelopeSigner preferringNative(KeyPair pair, KnownSignatures known) {
+    var signer = new EnvelopeSigner(pair, known);
+    signer.triesNative = true;
+    return signer;
+  }
+
   /**
+   * Creates a signer that always gives the same bytes the same signature, as simulations need.
+   *
    * @param known gets the envelopes that it signs
    */
   public EnvelopeSigner(KeyPair pair, KnownSignatures known) {
@@ -70,6 +87,14 @@ public final class EnvelopeSigner {
         signature.initSign(key);
         signature.update(unsigned.bytes());
         return signature.sign();
+      }
+      if (triesNative) {
+        triesNative = false;
+        nativeSigner = NativeEcdsa.signerOf(key);
+      }
+      if (nativeSigner.isPresent()) {
+        nativeSigner.get().update(unsigned.id().toBytes());
+        return nativeSigner.get().sign();
       }
       parsed = parsed == null ? PrivateKeyFactory.createKey(key.getEncoded()) : parsed;
       // The JDK hashes faster, and Bouncy Castle signs faster.

@@ -25,8 +25,8 @@ import org.bouncycastle.crypto.util.PublicKeyFactory;
 /** Checks the signatures of envelopes. One thread uses it. */
 public final class EnvelopeVerifier {
 
-  /** Loading the native library does not pay for a command or for a few envelopes. */
-  static final int NATIVE_AFTER_CHECKS = 256;
+  /** Loading the native library does not pay for a command, which checks one envelope. */
+  static final int NATIVE_AFTER_CHECKS = 2;
 
   /** A parsed EC key holds precomputed points, which halve the time of the next check. */
   private static final int MAX_CACHED_KEYS = 256;

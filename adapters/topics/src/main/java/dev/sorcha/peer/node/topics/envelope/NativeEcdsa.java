@@ -7,13 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Optional;
 
-/** Checks the signatures of one key with AWS-LC. The provider is not installed in the JVM. */
+/** Makes and checks signatures with AWS-LC. The provider is not installed in the JVM. */
 record NativeEcdsa(Provider provider, PublicKey key) {
   private static final String PROPERTY_PREFIX = "com.amazon.corretto.crypto.provider.";
   private static final Optional<Provider> PROVIDER = load();
@@ -64,6 +65,20 @@ record NativeEcdsa(Provider provider, PublicKey key) {
               provider,
               KeyFactory.getInstance("EC", provider)
                   .generatePublic(new X509EncodedKeySpec(encodedKey))));
+    } catch (GeneralSecurityException | RuntimeException unsupported) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns a signer of hashes, which is empty in the same cases as the result of {@link #of}. */
+  static Optional<Signature> signerOf(PrivateKey key) {
+    if (PROVIDER.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Signature signer = Signature.getInstance("NONEwithECDSA", PROVIDER.get());
+      signer.initSign(key);
+      return Optional.of(signer);
     } catch (GeneralSecurityException | RuntimeException unsupported) {
       return Optional.empty();
     }

@@ -114,6 +114,28 @@ final class EnvelopeTest {
     assertThat(verify(bytes)).isEqualTo(Envelope.parse(bytes).identity());
   }
 
+  @ParameterizedTest
+  @CsvSource({"EC, 256", "EC, 384", "EC, 521", "RSA, 2048"})
+  void eachSignatureOfANativeSignerPassesThePortableCheck(String algorithm, int bits)
+      throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+    generator.initialize(bits);
+    var signer =
+        EnvelopeSigner.preferringNative(generator.generateKeyPair(), new KnownSignatures());
+
+    for (String network : List.of("first", "second", "third")) {
+      byte[] bytes = Envelope.seal(network, HEADER, BATCHES, signer).bytes();
+      assertThat(verify(bytes)).isEqualTo(Envelope.parse(bytes).identity());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ".", ".a", "a.", "a..b", "a b", "a/b", "käse", "a\n", "a.*"})
+  void topicThatIsNotWordsWithSingleDotsIsRefused(String topic) {
+    assertThatThrownBy(() -> new EnvelopeHeader(topic, 1, 3, 7, 41, 2, 1))
+        .hasMessageStartingWith("topic:");
+  }
+
   @Test
   void weakKeyIsRefused() {
     assertThatThrownBy(() -> verify(sealedWith("RSA", 1_024)))
