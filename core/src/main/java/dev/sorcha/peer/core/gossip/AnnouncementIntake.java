@@ -270,6 +270,9 @@ public final class AnnouncementIntake {
    * in chunks.
    */
   public List<LargeAnnouncement> takeLarge() {
+    if (large.isEmpty() && largeAgain.isEmpty()) {
+      return List.of();
+    }
     List<LargeAnnouncement> taken = new ArrayList<>(largeAgain);
     largeAgain.clear();
     for (LargeAnnouncement one : large) {

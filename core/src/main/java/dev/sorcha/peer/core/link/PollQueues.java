@@ -82,6 +82,9 @@ public final class PollQueues {
 
   /** Peers that are reached through their queue. */
   List<PeerId> peers() {
+    if (queues.isEmpty()) {
+      return List.of();
+    }
     return queues.entrySet().stream()
         .filter(entry -> entry.getValue().inUse)
         .map(entry -> entry.getKey())

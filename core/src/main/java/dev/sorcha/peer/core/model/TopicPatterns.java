@@ -2,7 +2,6 @@ package dev.sorcha.peer.core.model;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The syntax and meaning of topics and their patterns. A pattern is a name, a prefix such as {@code
@@ -12,18 +11,32 @@ public final class TopicPatterns {
   public static final int MAX_TOPIC_LENGTH = 128;
   public static final int MAX_PATTERNS = 32;
 
-  private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*");
   private static final int MAX_SHOWN = 40;
 
   private TopicPatterns() {}
 
   public static String requireTopic(String topic) {
-    if (topic.length() > MAX_TOPIC_LENGTH || !TOPIC.matcher(topic).matches()) {
+    if (topic.length() > MAX_TOPIC_LENGTH || !isWordsWithDots(topic)) {
       throw new IllegalArgumentException(
           "topic: '%s' (expected: up to %d ASCII letters, digits, '_' and '-', with single dots between words)"
               .formatted(shown(topic), MAX_TOPIC_LENGTH));
     }
     return topic;
+  }
+
+  /** A regular expression would allocate 500 bytes, several times for each envelope. */
+  private static boolean isWordsWithDots(String text) {
+    char previous = '.';
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      boolean isInWord =
+          (next < 128 && Character.isLetterOrDigit(next)) || next == '_' || next == '-';
+      if (!isInWord && (next != '.' || previous == '.')) {
+        return false;
+      }
+      previous = next;
+    }
+    return previous != '.';
   }
 
   public static void requirePattern(String pattern) {

@@ -86,6 +86,9 @@ public final class LeafRepairs {
 
   /** Sets the leaves that may be asked, and returns whether one of them has a new link. */
   public boolean setSources(List<PeerId> leaves) {
+    if (leaves.isEmpty() && sources.isEmpty()) {
+      return false;
+    }
     Set<PeerId> linked = new LinkedHashSet<>(leaves);
     if (sources
         .entrySet()

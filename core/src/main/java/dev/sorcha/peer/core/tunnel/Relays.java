@@ -195,7 +195,12 @@ public final class Relays {
 
   /** Whether time alone will change {@link #live}. */
   public boolean isWaiting(Instant now) {
-    return named.values().stream().anyMatch(it -> !it.isListed || now.isBefore(it.pausedUntil));
+    for (Named member : named.values()) {
+      if (!member.isListed || now.isBefore(member.pausedUntil)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the link to a member that takes tunnels. */

@@ -107,6 +107,9 @@ public final class CompactFrames {
         times.accept(stored.heldMillis().get(i));
       }
     }
+    if (numbered.getNumbersCount() == 0) {
+      return codec.encode(Dialect.OURS, stored);
+    }
     return merged(
         new Frame.Stored(others, heldOfOthers), LinkFrame.newBuilder().setStored(numbered));
   }

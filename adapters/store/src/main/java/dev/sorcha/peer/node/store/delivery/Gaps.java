@@ -146,6 +146,9 @@ public final class Gaps {
   /** Returns the gaps as they are now. */
   public KnownGaps known() {
     List<Range> all = ranges;
+    if (all.isEmpty()) {
+      return new KnownGaps(List.of(), repairs.get());
+    }
     long now = nanos.getAsLong();
     return new KnownGaps(
         all.stream()

@@ -43,7 +43,7 @@ public final class PublicationRows {
   }
 
   /** An empty value stands for a deletion. */
-  private final Map<Long, byte[]> blocks = new ConcurrentHashMap<>();
+  private final Map<Long, ByteBuffer> blocks = new ConcurrentHashMap<>();
 
   private final Map<String, byte[]> heads = new ConcurrentHashMap<>();
 
@@ -75,7 +75,7 @@ public final class PublicationRows {
         .orElse(saved.through() < 0 ? Long.MAX_VALUE : saved.through());
   }
 
-  public void putBlock(long number, byte[] content) {
+  public void putBlock(long number, ByteBuffer content) {
     blocks.put(number, content);
   }
 
@@ -84,7 +84,13 @@ public final class PublicationRows {
   }
 
   public Optional<byte[]> unsavedBlock(long number) {
-    return Optional.ofNullable(blocks.get(number));
+    return Optional.ofNullable(blocks.get(number)).map(PublicationRows::bytesOf);
+  }
+
+  private static byte[] bytesOf(ByteBuffer content) {
+    byte[] bytes = new byte[content.remaining()];
+    content.get(content.position(), bytes);
+    return bytes;
   }
 
   public Optional<byte[]> unsavedHead(String topic) {
@@ -107,7 +113,8 @@ public final class PublicationRows {
   public boolean isFull() {
     return heads.size() >= MAX_UNSAVED_HEADS
         || (blocks.size() >= MAX_UNSAVED_BLOCKS
-            && blocks.values().stream().filter(it -> it.length > 0).count() >= MAX_UNSAVED_BLOCKS);
+            && blocks.values().stream().filter(ByteBuffer::hasRemaining).count()
+                >= MAX_UNSAVED_BLOCKS);
   }
 
   /** Whether the changes are too many to leave to a replay of the log. */
@@ -128,9 +135,11 @@ public final class PublicationRows {
         reported
             .map(it -> new Progress(Math.min(it.through(), lastSequence), it.uptimeMillis()))
             .orElse(saved);
-    Map<Long, byte[]> newBlocks = new TreeMap<>(blocks);
+    Map<Long, ByteBuffer> newBlocks = new TreeMap<>(blocks);
     Map<String, byte[]> newHeads = new TreeMap<>(heads);
-    CheckedRows.write(on, "publication_keys", newBlocks);
+    for (Map.Entry<Long, ByteBuffer> block : newBlocks.entrySet()) {
+      CheckedRows.write(on, "publication_keys", Map.of(block.getKey(), bytesOf(block.getValue())));
+    }
     CheckedRows.write(on, "publication_heads", newHeads);
     if (!progress.equals(saved)) {
       ByteBuffer content =

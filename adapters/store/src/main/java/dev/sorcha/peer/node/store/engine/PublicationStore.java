@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.PublicationRows;
 import dev.sorcha.peer.node.store.outbox.OutboxRows;
 import dev.sorcha.peer.node.worker.Turns;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,12 +60,13 @@ public final class PublicationStore {
         : reader.query(on -> PublicationRows.block(on, number));
   }
 
-  public void putBlock(long number, byte[] content) {
+  /** Keeps the buffer, whose remaining bytes must not change. */
+  public void putBlock(long number, ByteBuffer content) {
     rows.putBlock(number, content);
   }
 
   public void deleteBlock(long number) {
-    rows.putBlock(number, new byte[0]);
+    rows.putBlock(number, ByteBuffer.allocate(0));
   }
 
   /** Whether an envelope is a dead letter, or was one until an operator discarded it. */

@@ -171,7 +171,7 @@ public final class SegmentToc {
   void add(int number, byte[] head, long offset, long stage) {
     firstPending = pending.position() == 0 ? number : firstPending;
     if (!pending.hasRemaining()) {
-      pending = ByteBuffer.allocate(2 * pending.capacity() + 16 * ITEM).put(pending.flip());
+      pending = ByteBuffer.allocate(4 * pending.capacity() + ITEM).put(pending.flip());
     }
     put(head, offset, stage, pending);
   }

@@ -83,15 +83,15 @@ public final class Compaction {
     for (Map.Entry<Long, LogPart> part : parts.entrySet()) {
       Long next = parts.higherKey(part.getKey());
       long through = next == null ? transactions.last() : next - 1;
-      Long behind =
-          LongStream.of(marks.ids(), marks.own(), marks.peers())
-              .filter(it -> it >= through)
-              .count();
-      if (behind == 0
+      if (through > Math.max(marks.ids(), Math.max(marks.own(), marks.peers()))
           || !(part.getValue() instanceof Segment segment)
           || transactions.isOpen(segment)) {
         return;
       }
+      Long behind =
+          LongStream.of(marks.ids(), marks.own(), marks.peers())
+              .filter(it -> it >= through)
+              .count();
       boolean isChanged = horizon.hasDropped(new Horizon.Range(segment.first() - 1, through));
       if (!behind.equals(seen.put(segment.first(), behind)) || isChanged) {
         segment.setCompacting(true);

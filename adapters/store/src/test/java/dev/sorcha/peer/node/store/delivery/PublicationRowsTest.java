@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.store.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.node.store.sql.Database;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
@@ -31,9 +32,9 @@ final class PublicationRowsTest {
   void changeDuringACommitWaitsForTheNextOne(@TempDir Path folder) throws Exception {
     try (Connection on = Database.ofQueue(folder.resolve("queue.db")).openWriter()) {
       var rows = new PublicationRows(on);
-      rows.putBlock(1, new byte[] {1});
+      rows.putBlock(1, ByteBuffer.wrap(new byte[] {1}));
       Runnable afterCommit = rows.write(on, 0);
-      rows.putBlock(1, new byte[] {1, 2});
+      rows.putBlock(1, ByteBuffer.wrap(new byte[] {1, 2}));
       afterCommit.run();
       rows.write(on, 0).run();
 

@@ -54,6 +54,7 @@ public final class Envelope {
   private final ByteString publicKey;
   private final EnvelopeHeader header;
   private final List<MessageBatch> batches;
+  private final int count;
 
   private Envelope(
       byte[] bytes, int signedBytes, IntFunction<TxId> hashOfFirst, EnvelopeBody body) {
@@ -63,9 +64,16 @@ public final class Envelope {
     this.network = body.getNetwork();
     this.publicKey = body.getPublicKey();
     this.header = headerOf(body);
-    this.batches = body.getPublicationsList().stream().map(Envelope::batchOf).toList();
-    if (count() < 1 || count() > TopicLimits.MAX_MESSAGES) {
-      throw new IllegalArgumentException("it has " + count() + " messages");
+    List<MessageBatch> parsed = new ArrayList<>(body.getPublicationsCount());
+    int messages = 0;
+    for (Publication publication : body.getPublicationsList()) {
+      parsed.add(batchOf(publication));
+      messages += publication.getMessagesCount();
+    }
+    this.batches = List.copyOf(parsed);
+    this.count = messages;
+    if (count < 1 || count > TopicLimits.MAX_MESSAGES) {
+      throw new IllegalArgumentException("it has " + count + " messages");
     }
   }
 
@@ -240,7 +248,7 @@ public final class Envelope {
 
   /** The number of messages. */
   public int count() {
-    return batches.stream().mapToInt(batch -> batch.messages().size()).sum();
+    return count;
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.zip.CRC32C;
 public record MessageBatch(String application, String requestId, List<MessageContent> messages) {
 
   private static final int OVERHEAD_BYTES = 16;
+  private static final int SLICE_BYTES = 512;
 
   /**
    * @throws IllegalArgumentException if it breaks {@link TopicLimits}
@@ -49,9 +50,15 @@ public record MessageBatch(String application, String requestId, List<MessageCon
   public long fingerprint() {
     CRC32C high = new CRC32C();
     CRC32 low = new CRC32();
+    byte[] slice = new byte[SLICE_BYTES];
     forEachPart(part -> {
-      high.update(part.duplicate());
-      low.update(part);
+      // Given a read-only buffer, each checksum would make a copy of its own.
+      while (part.hasRemaining()) {
+        int length = Math.min(part.remaining(), slice.length);
+        part.get(slice, 0, length);
+        high.update(slice, 0, length);
+        low.update(slice, 0, length);
+      }
     });
     return (high.getValue() << Integer.SIZE) | low.getValue();
   }

@@ -26,7 +26,6 @@ public final class TopicLimits {
   public static final int MAX_ID_LENGTH = 128;
 
   private static final Pattern HEADER = Pattern.compile("[a-z0-9][a-z0-9-]{0,63}");
-  private static final Pattern ID = Pattern.compile("[ -~]{0," + MAX_ID_LENGTH + "}");
 
   private TopicLimits() {}
 
@@ -36,7 +35,11 @@ public final class TopicLimits {
    * @param what names the value in the error
    */
   public static String requireId(String what, String id) {
-    if (!ID.matcher(id).matches()) {
+    boolean isValid = id.length() <= MAX_ID_LENGTH;
+    for (int i = 0; isValid && i < id.length(); i++) {
+      isValid = id.charAt(i) >= ' ' && id.charAt(i) <= '~';
+    }
+    if (!isValid) {
       throw new IllegalArgumentException(
           "%s (expected: up to %d printable ASCII characters)".formatted(what, MAX_ID_LENGTH));
     }

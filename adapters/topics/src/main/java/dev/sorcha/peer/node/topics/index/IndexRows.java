@@ -27,7 +27,7 @@ final class IndexRows {
 
   static void insert(IndexConnection on, IndexEntry entry) throws SQLException {
     on.update(INSERT, valuesOf(entry));
-    on.postings().add(memberOf(entry));
+    on.postings().add(on.postings().memberOf(entry));
     on.update(
         "INSERT INTO summaries VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE"
             + " SET messages = messages + ?3, bytes = bytes + ?4, last_at = ?5",
@@ -43,7 +43,7 @@ final class IndexRows {
     String positions = entries.stream().map(IndexEntry::last).toList().toString();
     on.update("DELETE FROM entries WHERE " + AT_POSITIONS, positions);
     for (IndexEntry entry : entries) {
-      on.postings().remove(memberOf(entry));
+      on.postings().remove(on.postings().memberOf(entry));
     }
     for (List<IndexEntry> stream : byStream(entries)) {
       String listing = stream.getFirst().listing();
@@ -66,14 +66,6 @@ final class IndexRows {
                 LinkedHashMap::new,
                 Collectors.toList()))
         .values();
-  }
-
-  private static Postings.Member memberOf(IndexEntry entry) {
-    boolean isKeyValid = entry.keyStatus() == KeyStatus.VALID;
-    return new Postings.Member(
-        Scopes.ofRow(Scopes.Table.ENTRIES, entry.listing(), entry.origin().hex(), isKeyValid),
-        entry.last(),
-        entry.count());
   }
 
   /** Returns the entries at positions that the postings have named, in ascending order. */

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.topics.index;
 
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.topics.order.KeyStatus;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +19,9 @@ final class Postings {
 
   /** About half a megabyte. */
   private static final int MAX_UNWRITTEN = 4_096;
+
+  /** About 200 kB for topics of two words, and 2 MB for the longest. */
+  private static final int MAX_RECENT_SOURCES = 256;
 
   private static final String IN_SCOPES = "scope IN (SELECT unhex(value) FROM json_each(?1))";
   private static final String IN_BLOCKS =
@@ -43,6 +48,12 @@ final class Postings {
     long messages;
   }
 
+  /** What decides the scopes of an entry. */
+  private record Source(String listing, PeerId origin, boolean isKeyValid) {}
+
+  /** A topic of two words has six scopes, and each takes a hash. The oldest source comes first. */
+  private final LinkedHashMap<Source, Scopes> recentScopes = new LinkedHashMap<>();
+
   private final IndexConnection on;
   private final Map<Key, Change> unwritten = new LinkedHashMap<>();
 
@@ -52,6 +63,19 @@ final class Postings {
 
   private static long blockOf(long position) {
     return position / BLOCK_SIZE;
+  }
+
+  Member memberOf(IndexEntry entry) {
+    Scopes scopes =
+        recentScopes.computeIfAbsent(
+            new Source(entry.listing(), entry.origin(), entry.keyStatus() == KeyStatus.VALID),
+            it ->
+                Scopes.ofRow(
+                    Scopes.Table.ENTRIES, it.listing(), it.origin().hex(), it.isKeyValid()));
+    if (recentScopes.size() > MAX_RECENT_SOURCES) {
+      recentScopes.pollFirstEntry();
+    }
+    return new Member(scopes, entry.last(), entry.count());
   }
 
   void add(Member row) throws SQLException {
@@ -73,7 +97,12 @@ final class Postings {
     if (unwritten.size() >= MAX_UNWRITTEN) {
       write();
     }
-    return row.keys().stream().map(it -> unwritten.computeIfAbsent(it, _ -> new Change())).toList();
+    List<Change> changes = new ArrayList<>(row.scopes().keys().size());
+    for (String scope : row.scopes().keys()) {
+      changes.add(
+          unwritten.computeIfAbsent(new Key(scope, blockOf(row.position())), _ -> new Change()));
+    }
+    return changes;
   }
 
   /** Writes the changes into the open transaction. */

@@ -61,6 +61,11 @@ final class KeyBlock {
     return Arrays.copyOf(bytes.array(), bytes.position());
   }
 
+  /** Returns the entries so far without a copy. Later entries leave these bytes as they are. */
+  ByteBuffer view() {
+    return bytes.asReadOnlyBuffer().flip();
+  }
+
   static List<Entry> parse(byte[] content) {
     List<Entry> entries = new ArrayList<>();
     for (ByteBuffer in = ByteBuffer.wrap(content); in.hasRemaining(); ) {

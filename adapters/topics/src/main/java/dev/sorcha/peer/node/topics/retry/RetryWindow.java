@@ -156,7 +156,7 @@ public final class RetryWindow {
   /** Hands the new keys to the store. Does not block. */
   public void save() {
     if (isOpenChanged) {
-      store.putBlock(openNumber, open.toBytes());
+      store.putBlock(openNumber, open.view());
       isOpenChanged = false;
     }
   }

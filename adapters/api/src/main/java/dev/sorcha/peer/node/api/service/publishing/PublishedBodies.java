@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.api.service.SharedBudget;
 import dev.sorcha.peer.node.memory.ByteBudget;
 import dev.sorcha.peer.node.store.engine.StagingArea;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -65,7 +66,11 @@ public final class PublishedBodies {
       }
       if (length > BodyMemory.SMALL) {
         memory.reserve(body, 2 * length);
-        return in.readAllBytes();
+      }
+      if (length >= 0) {
+        byte[] all = new byte[(int) length];
+        new DataInputStream(in).readFully(all);
+        return all;
       }
       byte[] start = in.readNBytes(BodyMemory.SMALL + 1);
       return start.length <= BodyMemory.SMALL
