@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class NodeTraining {
 
   /** On two processors, the first ten seconds go into loading classes and interpreting them. */
-  private static final Duration LOAD_TIME = Duration.ofSeconds(25);
+  private static final Duration LOAD_TIME = Duration.ofSeconds(30);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -68,9 +68,21 @@ final class NodeTraining {
     ExecutorService threads = Executors.newCachedThreadPool();
     try (PeerNode first = startPeer(folder, "first-peer");
         PeerNode _ = startPeer(folder, "second-peer")) {
-      long end = System.nanoTime() + time.toNanos();
+      Path peerFolder = folder.resolveSibling(first.name());
+      Map<String, Long> counts = new LinkedHashMap<>();
+      // Single messages run alone, because the other loads would put them into batches.
+      long middle = System.nanoTime() + time.toNanos() / 2;
+      try (TrainingLoad node = new TrainingLoad(folder, middle);
+          TrainingLoad peer = new TrainingLoad(peerFolder, middle)) {
+        Map<String, Future<Long>> tasks = new LinkedHashMap<>();
+        tasks.put("published alone", threads.submit(node.singleMessages()));
+        tasks.put("verified alone", threads.submit(peer.singleMessages()));
+        tasks.put("handled alone", threads.submit(node.topicConsumer()));
+        await(tasks, counts);
+      }
+      long end = System.nanoTime() + time.toNanos() / 2;
       try (TrainingLoad node = new TrainingLoad(folder, end);
-          TrainingLoad peer = new TrainingLoad(folder.resolveSibling(first.name()), end)) {
+          TrainingLoad peer = new TrainingLoad(peerFolder, end)) {
         Map<String, Future<Long>> tasks = new LinkedHashMap<>();
         tasks.put("batched", threads.submit(node.batches()));
         tasks.put("streamed", threads.submit(node.stream()));
@@ -82,14 +94,18 @@ final class NodeTraining {
         tasks.put("published", threads.submit(node.publications()));
         tasks.put("verified", threads.submit(peer.publications()));
         tasks.put("handled", threads.submit(node.topicConsumer()));
-        Map<String, Long> counts = new LinkedHashMap<>();
-        for (Map.Entry<String, Future<Long>> task : tasks.entrySet()) {
-          counts.put(task.getKey(), task.getValue().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-        }
-        return counts;
+        await(tasks, counts);
       }
+      return counts;
     } finally {
       threads.shutdownNow();
+    }
+  }
+
+  private static void await(Map<String, Future<Long>> tasks, Map<String, Long> counts)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    for (Map.Entry<String, Future<Long>> task : tasks.entrySet()) {
+      counts.put(task.getKey(), task.getValue().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
   }
 

@@ -182,6 +182,21 @@ final class TrainingLoad implements AutoCloseable {
     };
   }
 
+  /** Publishes one message at a time, as most sites do, with and without a wait for copies. */
+  Callable<Long> singleMessages() {
+    return () -> {
+      long published = 0;
+      for (; published == 0 || isRunning(); published++) {
+        http.topic("training.single")
+            .withWait(published % 2 == 0 ? Wait.copies(2) : Wait.none())
+            .publish(OutgoingMessage.of(body()))
+            .toCompletableFuture()
+            .get();
+      }
+      return published;
+    };
+  }
+
   /** Handles the messages of all topics as a named subscriber, and at least one. */
   Callable<Long> topicConsumer() {
     return () -> {

@@ -36,6 +36,9 @@ final class NodeTrainingIT {
 
       assertThat(
               List.of(
+                  "published alone",
+                  "verified alone",
+                  "handled alone",
                   "batched",
                   "streamed",
                   "called",
