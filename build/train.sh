@@ -10,7 +10,7 @@ train() (
   trap 'cd / && rm -rf "$made"' EXIT
   # The user's settings could name other peers, or other folders.
   for variable in $(env | grep -i -o '^PeerService__[a-z0-9_]*'); do unset "$variable"; done
-  unset SORCHA_PEER_DATA_DIR SORCHA_PEER_CA_PASSPHRASE
+  unset SORCHA_PEER_RUNTIME SORCHA_PEER_DATA_DIR SORCHA_PEER_CA_PASSPHRASE
   if [ "${4:-}" = demo ]; then
     (export SORCHA_PEER_LOG=ERROR &&
       start -XX:AOTCacheOutput=demo.aot demo --nodes 10 --transactions 500 --rate 100 --output json) || exit

@@ -85,6 +85,49 @@ replace_collector() {
   [ -z "$chosen" ] || options="-XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseG1GC $chosen $options"
 }
 
+# Whether the node of a run command is a leaf, by its certificate, or by its invitation if it has none yet. Only the node
+# parses the configuration, so it reports a wrong result (JvmProfile).
+#   is_leaf COMMAND…
+is_leaf() (
+  folder=${PeerService__DataDir:-} invitation=${PeerService__Security__Invitation:-} config="" previous=""
+  for argument; do
+    case $previous in
+      --data-dir | --join | --config) argument=$previous=$argument ;;
+    esac
+    case $argument in
+      --data-dir=*) folder=${argument#*=} ;;
+      --join=*) invitation=${argument#*=} ;;
+      --config=*) config=${argument#*=} ;;
+    esac
+    previous=$argument
+  done
+  # A pipe can be read only once. The defaults say nothing about a folder that the file names.
+  if [ -z "$folder" ] && [ -n "$config" ] && { [ ! -f "$config" ] || grep -qi '^[^#]*data[-_]*dir' <"$config"; }; then
+    return 1
+  fi
+  certificate=${folder:-${SORCHA_PEER_DATA_DIR:-peer-data}}/network/member.crt
+  if [ -f "$certificate" ]; then
+    sed -e '/-BEGIN/d' -e '/-END/,$d' <"$certificate" | base64 -d | LC_ALL=C grep -aq 'sorcha://[^/]*/leaf/'
+  else
+    # In Base64, this is the first byte of an invitation of version 2, which only leaves get.
+    case $invitation in *:A[ghijklmnopqrstuv]*) ;; *) return 1 ;; esac
+  fi
+) 2>/dev/null
+
+# Sets runtime to leaf or full.
+#   choose_runtime COMMAND…
+choose_runtime() {
+  runtime=${SORCHA_PEER_RUNTIME:-}
+  case $runtime in
+    leaf | full) ;;
+    '') if is_leaf "$@"; then runtime=leaf; else runtime=full; fi ;;
+    *)
+      echo "SORCHA_PEER_RUNTIME: $runtime (expected: leaf or full)" >&2
+      exit 78
+      ;;
+  esac
+}
+
 # Whether a demo or a bench has so many nodes that it needs the optimising compiler.
 #   is_large_demo COMMAND…
 is_large_demo() {
@@ -104,10 +147,11 @@ is_large_demo() {
 launch() {
   java=$1 flags=$2 caches=$3
   shift 3
-  kind=command cache=command heap="" pages="" measured="" hashes="" payloads="" options=${SORCHA_PEER_OPTS:-}
+  kind=command cache=command heap="" pages="" measured="" hashes="" payloads="" runtime="" options=${SORCHA_PEER_OPTS:-}
   case ${1:-} in
     run)
       kind=run cache=node
+      choose_runtime "$@"
       find_memory_limit
       [ -n "$limit" ] || find_small_machine
       [ -z "$limit" ] || heap=-Xmx$((limit / 2))m
@@ -142,6 +186,9 @@ launch() {
   fi
   # Standard output holds data, such as a backup or JSON, so the JVM's own messages go to standard error.
   [ "$kind" = run ] || set -- -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning:stderr "$@"
+  [ -z "$runtime" ] || set -- "-Dsorcha.runtime=$runtime" "$@"
+  [ "$runtime" != leaf ] || set -- "@$flags/leaf" "$@"
+  case $kind in run | large-demo) set -- "@$flags/compiler" "$@" ;; esac
   [ -z "$hashes" ] || set -- "@$flags/hashing" "$@"
   # A message of 64 MiB is in memory several times while it is decoded. Small ones never touch that room.
   [ -z "$payloads" ] || set -- -Xmx1g -XX:MaxNewSize=32m "$@"

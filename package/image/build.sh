@@ -66,7 +66,7 @@ image_system() {
   ln -s usr/lib "$root/lib"
   cp -a "$fetched/usr/lib/locale/C.utf8" "$root/usr/lib/locale"
   cp "$programs/busybox" "$root/bin"
-  for package in cat chmod env grep id kill ls mkdir mktemp mv ps readlink rm sed sh sleep tail timeout top uname wget; do
+  for package in base64 cat chmod env grep id kill ls mkdir mktemp mv ps readlink rm sed sh sleep tail timeout top uname wget; do
     ln -s busybox "$root/bin/$package"
   done
   mkdir -m 1777 "$root/tmp"

@@ -43,6 +43,8 @@ final class ManualPage {
     request(".SH ENVIRONMENT");
     item("SORCHA_PEER_DATA_DIR", "The data folder, unless --data-dir is given.");
     item("SORCHA_PEER_LOG", "The log level: off, error, warn, info (default), debug or trace.");
+    item(
+        "SORCHA_PEER_RUNTIME", "Java's flags for run: leaf or full (default: by the node's role).");
     item("SORCHA_PEER_API_CA", "The certificates to trust for an https URL in --api.");
     item("SORCHA_PEER_CA_PASSPHRASE", "The passphrase of a private network's key.");
     item("PeerService__SECTION__KEY", "Sets a configuration key, overriding the file.");

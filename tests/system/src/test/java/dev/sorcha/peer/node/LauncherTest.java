@@ -113,12 +113,7 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "bench, demo, node",
-    "demo --nodes 13, demo, node",
-    "run, node, demo",
-    "version, node, demo"
-  })
+  @CsvSource({"bench, demo, node", "run, node, demo", "version, node, demo"})
   void commandTrainsOnlyItsOwnCacheAndOnlyOnce(String command, String own, String other)
       throws Exception {
     buildWithPendingCaches();
@@ -138,13 +133,13 @@ final class LauncherTest {
   }
 
   @Test
-  void smallDemoWaitsForACacheOnlyOnRequest() throws Exception {
+  void demoWaitsForACacheOnlyOnRequest() throws Exception {
     copyScript();
 
-    assertThat(start(List.of(home + "/sorcha-peer", "demo")))
+    assertThat(start(List.of(home + "/sorcha-peer", "demo", "--nodes", "50")))
         .contains("building")
         .doesNotContain("making the")
-        .endsWith("Main demo\n0");
+        .endsWith("Main demo --nodes 50\n0");
     assertThat(start(List.of("env", "SORCHA_PEER_BUILD=full", home + "/sorcha-peer", "demo")))
         .contains("making the demo's");
   }
@@ -247,6 +242,11 @@ final class LauncherTest {
   void nodeHasNoPeriodicCollections() throws Exception {
     assertThat(probeJvm("run", "SORCHA_PEER_OPTS", "-XX:+PrintFlagsFinal"))
         .containsPattern("G1PeriodicGCInterval += 0 .*default");
+  }
+
+  @Test
+  void leafRuntimeHasTheSerialCollectorAndTheFirstCompilerAlone() throws Exception {
+    assertThat(probeJvm("run", "SORCHA_PEER_RUNTIME", "leaf")).contains("Copy null 1");
   }
 
   /** Returns the standard output of a real JVM that has the flags of a command. */

@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Returns unused heap to the system with one full collection after the start, and one after each
- * load. G1 can do that only periodically, even if nothing has happened.
+ * load. G1 can do that only periodically, even if nothing has happened, and a leaf's serial
+ * collector not at all.
  *
  * <p>A load makes the heap grow, or causes several collections within an interval. It has ended
  * when an interval passes without any.
@@ -47,7 +48,8 @@ final class HeapShrinker {
   private static void run() {
     var vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     // An operator who chooses the collector or its interval has decided about pauses.
-    if (!Boolean.parseBoolean(vm.getVMOption("UseG1GC").getValue())
+    String ours = JvmProfile.isForLeaf() ? "UseSerialGC" : "UseG1GC";
+    if (!Boolean.parseBoolean(vm.getVMOption(ours).getValue())
         || vm.getVMOption("G1PeriodicGCInterval").getOrigin() != VMOption.Origin.DEFAULT) {
       return;
     }

@@ -242,6 +242,7 @@ public final class RunCommand extends Subcommand {
     }
     service.ready(ServiceStatus.of(node).orElse(""));
     printDashboardAddress(node, settings.dataDir(), lines);
+    JvmProfile.check(settings.dataDir(), console().environment(), lines);
     NextSteps.print(nonBlocking, settings.dataDir(), NextSteps.PUBLISH, NextSteps.SUBSCRIBE);
     HeapShrinker.start();
     Heartbeat.start(
