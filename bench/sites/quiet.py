@@ -3,15 +3,17 @@
 import json
 import os
 import re
+import statistics
 import struct
 import subprocess
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
-from lab import ROOT, Lab, now, require, together, until
+from lab import ROOT, Lab, now, require, together
 from lines import Result
 from systems import Node
 
@@ -19,11 +21,15 @@ ROWS = {
     "sale": "a keyed sale",
     "price": "a price that is received and acknowledged",
     "rest": "an idle leaf",
+    "cold": "a new leaf with a message a second",
 }
 PAUSE_SECONDS = 5
-SETTLING_SECONDS = 90
+SETTLING_SECONDS = 45
 PAYLOAD_BYTES, ENVELOPE_BYTES, SECTOR_BYTES = 100, 375, 512
-MAX_APPENDS, MAX_FSYNCS, MAX_CPU_SHARE = 5, 3, 0.25
+MAX_APPENDS, MAX_FSYNCS = 5, 3
+ROUNDS = 3
+# These are ratios to version 0.4.0.
+MAX_COLD_CPU, MAX_RESTING_MEMORY, MAX_CATCH_UP_TIME = 0.5, 0.75, 1.3
 BACKLOG, BACKLOG_TOPICS, LIMIT_MIB = 100_000, 100, 320
 
 
@@ -92,8 +98,9 @@ class Till(MeasuredNode):
 
     def __init__(self, hub: MeasuredNode, host: str, row: str, checkout: Path) -> None:
         super().__init__(hub.lab, host)
-        self.hub, self.row, self.topic = hub, row, f"{row}.{host}"
-        self.sent = self.acknowledged = 0
+        self.hub, self.row, self.checkout = hub, row, checkout
+        self.sent: Counter[str] = Counter()
+        self.acknowledged = 0
         self.volume = Volume(self.lab, host)
         self.data = self.volume.path / "data"
         self.trace = self.lab.log(f"{host}-fsyncs")
@@ -105,28 +112,34 @@ class Till(MeasuredNode):
         self.join(self.hub, role="leaf", receive=receive, publish=publish)
         self.step()
         self.await_messages()
-        if self.row != "rest":  # Tracing would add to the CPU time.
+        if self.row in ("sale", "price"):  # Tracing would add to the CPU time.
             strace = f"strace -f -qq -tt -y -e trace=fsync,fdatasync -p {self.process.pid} -o"
             self.lab.spawn(self.host, f"{self.host}-strace", *strace.split(), str(self.trace))
 
     def step(self) -> None:
         if self.row != "rest":
-            self.sent += 1
-            origin = self if self.row == "sale" else self.hub
-            origin.api(f"/topics/{self.topic}/messages", payload(), f"{self.host}-{self.sent}")
+            kind = ("sale", "price")[self.sent.total() % 2] if self.row == "cold" else self.row
+            self.sent[kind] += 1
+            origin, key = self if kind == "sale" else self.hub, str(self.sent.total())
+            origin.api(f"/topics/{kind}.{self.host}/messages", payload(), key)
+
+    def work(self, minutes: float) -> None:
+        for _ in ticks(minutes, 1 if self.row == "cold" else PAUSE_SECONDS):
+            self.step()
+        self.await_messages()
 
     def await_messages(self) -> None:
         def arrived() -> int:
-            return self.acknowledged if self.row == "price" else self.hub.stored(self.topic)
+            return self.acknowledged + self.hub.stored(f"sale.{self.host}")
 
-        require(lambda: arrived() == self.sent, 60, f"the messages in {self.topic}")
+        require(lambda: arrived() == self.sent.total(), 60, f"the messages of {self.host}")
 
     def cost(self) -> Cost:
         files = re.findall(r"sync\(\d+<[^>]*/([^>]*)>", self.trace.read_text())
         return Cost(self.volume.written_bytes(), Counter(files), self.cpu_seconds())
 
     def _read(self) -> None:
-        if self.row != "price":
+        if self.row not in ("price", "cold"):
             return
         for line in self.request("/messages/stream?topics=price.*&after=0&subscriber=till"):
             if line.startswith(b"data:") and "text" in (message := json.loads(line[5:])):
@@ -135,77 +148,96 @@ class Till(MeasuredNode):
                 self.acknowledged += 1
 
 
+def ticks(minutes: float, pause: float) -> Iterator[None]:
+    start = now()
+    for step in range(1, round(minutes * 60 / pause) + 1):
+        yield
+        time.sleep(max(0, start + step * pause - now()))
+
+
 def run(rows: Sequence[str], minutes: float, beside: Path | None, lab: Lab) -> Iterator[Result]:
-    """Measures the rows at the same time, each on a leaf of its own."""
-    plan = [(row, checkout) for row in rows for checkout in (ROOT, beside) if checkout]
-    lab.up(1 + len(plan), {})
+    """Measures all rows and rounds at the same time, each on a leaf of its own."""
+    plan = [(row, ROOT) for row in rows]
+    plan += [(row, beside) for row in rows if beside and row in ("rest", "cold")]
+    lab.up(1 + ROUNDS * len(plan), {})
     hub = MeasuredNode(lab, "pub1")
     hub.found()
-    tills = [Till(hub, f"pub{number}", *each) for number, each in enumerate(plan, 2)]
+    tills = [Till(hub, f"pub{number}", *each) for number, each in enumerate(ROUNDS * plan, 2)]
     plain = Volume(lab, "plain")
     plain.append()
-    together(*(till.open for till in tills))
+    for till in tills:
+        if till.row != "cold":
+            till.open()
     time.sleep(SETTLING_SECONDS)
+    for till in tills:
+        if till.row == "cold":
+            till.open()
 
-    count = round(minutes * 60 / PAUSE_SECONDS)
-    before, plain_before = {till: till.cost() for till in tills}, plain.written_bytes()
-    start = now()
-    for step in range(1, count + 1):
-        together(plain.append, *(till.step for till in tills))
-        time.sleep(max(0, start + step * PAUSE_SECONDS - now()))
-    together(*(till.await_messages for till in tills))
-    minutes = (now() - start) / 60
-    costs = {till: till.cost().since(before[till]) for till in tills}
-    appended = plain.written_bytes() - plain_before
+    def measure(till: Till) -> Cost:
+        time.sleep(PAUSE_SECONDS * tills.index(till) / len(tills))  # The leaves take turns.
+        before = till.cost()
+        till.work(minutes)
+        return till.cost() if till.row == "cold" else till.cost().since(before)
 
+    def append() -> Cost:
+        before = plain.written_bytes()
+        for _ in ticks(minutes, PAUSE_SECONDS):
+            plain.append()
+        return Cost(plain.written_bytes() - before, Counter(), 0)
+
+    appended, *costs = together(append, *(partial(measure, till) for till in tills))
     for row in rows:
-        pair = {till: cost for till, cost in costs.items() if till.row == row}
-        if row == "rest":
-            yield rest(pair, minutes)
+        chosen = {till: cost for till, cost in zip(tills, costs, strict=True) if till.row == row}
+        if row in ("sale", "price"):
+            count = round(minutes * 60 / PAUSE_SECONDS)
+            yield from wear(ROWS[row], list(chosen.values()), appended.device_bytes, count)
         else:
-            yield from wear(ROWS[row], list(pair.values()), appended, count)
+            yield from footprint(row, chosen, minutes)
 
 
-def side_by_side(texts: Iterator[str]) -> str:
-    return "; the release: ".join(texts)
+def medians(what: str, rounds: Sequence[tuple[Path, float]], max_ratio: float = 0) -> Result:
+    """Compares this checkout's rounds with those of the release, if it was measured."""
+
+    def text(values: Sequence[float]) -> str:
+        return f"{statistics.median(values):.3g} ({min(values):.3g} to {max(values):.3g})"
+
+    ours = [value for checkout, value in rounds if checkout == ROOT]
+    theirs = [value for checkout, value in rounds if checkout != ROOT]
+    outcome = "; the release: ".join(text(values) for values in (ours, theirs) if values)
+    if not (theirs and max_ratio):
+        return Result(what, "none", True, outcome)
+    is_met = statistics.median(ours) <= max_ratio * statistics.median(theirs)
+    return Result(what, f"{max_ratio} times the release's", is_met, outcome)
 
 
 def wear(what: str, costs: Sequence[Cost], appended: int, count: int) -> Iterator[Result]:
-    def written(cost: Cost) -> str:
-        size = cost.device_bytes
-        return f"{size / count / 1000:.0f} kB, {size / appended:.1f} appends"
-
-    def flushed(cost: Cost) -> str:
-        files = (f"{name} {calls / count:.2f}" for name, calls in cost.fsyncs.most_common(5))
-        return f"{cost.fsyncs.total() / count:.2f} ({', '.join(files)})"
-
+    size = statistics.median(cost.device_bytes for cost in costs)
+    fsyncs = sorted((cost.fsyncs for cost in costs), key=Counter.total)[len(costs) // 2]
+    files = (f"{name} {calls / count:.2f}" for name, calls in fsyncs.most_common(5))
     yield Result(
         f"device bytes for {what}",
         f"{MAX_APPENDS} flushed appends of {appended / count / 1000:.1f} kB",
-        costs[0].device_bytes <= MAX_APPENDS * appended,
-        side_by_side(map(written, costs)),
+        size <= MAX_APPENDS * appended,
+        f"{size / count / 1000:.0f} kB, {size / appended:.1f} appends",
     )
     yield Result(
         f"fsyncs for {what}",
         f"1 to {MAX_FSYNCS}",
-        count <= costs[0].fsyncs.total() <= MAX_FSYNCS * count,
-        side_by_side(map(flushed, costs)),
+        count <= fsyncs.total() <= MAX_FSYNCS * count,
+        f"{fsyncs.total() / count:.2f} ({', '.join(files)})",
     )
 
 
-def rest(costs: dict[Till, Cost], minutes: float) -> Result:
-    ours, *released = (cost.cpu_seconds for cost in costs.values())
-    return Result(
-        f"a minute of {ROWS['rest']}",
-        f"{MAX_CPU_SHARE:.0%} of the release's CPU time" if released else "none without --beside",
-        all(ours <= MAX_CPU_SHARE * theirs for theirs in released),
-        side_by_side(
-            f"{cost.cpu_seconds / minutes:.2f} s of CPU time, "
-            f"{cost.device_bytes / minutes / 1000:.0f} kB written, "
-            f"{till.memory_mib('VmRSS')} MiB resident"
-            for till, cost in costs.items()
-        ),
-    )
+def footprint(row: str, costs: dict[Till, Cost], minutes: float) -> Iterator[Result]:
+    what, is_cold = f"{ROWS[row]}, in {minutes:g} minutes", row == "cold"
+    cpu = [(till.checkout, cost.cpu_seconds) for till, cost in costs.items()]
+    written = [(till.checkout, cost.device_bytes / 1000) for till, cost in costs.items()]
+    resident = [(till.checkout, till.memory_mib("VmRSS")) for till in costs]
+    yield medians(f"{what}: seconds of CPU time", cpu, MAX_COLD_CPU if is_cold else 0)
+    yield medians(f"{what}: MiB resident", resident, 0 if is_cold else MAX_RESTING_MEMORY)
+    yield medians(f"{what}: peak MiB", [(it.checkout, it.memory_mib("VmHWM")) for it in costs])
+    if not is_cold:
+        yield medians(f"{what}: kB written", written)
 
 
 def memory_limit(lab: Lab) -> list[str]:
@@ -233,21 +265,28 @@ def publish_backlog(hub: Node, envelopes: int) -> None:
         hub.api("/messages", b"".join(parts))
 
 
-def memory(lab: Lab) -> Iterator[Result]:
-    lab.up(2, {})
-    hub, leaf = MeasuredNode(lab, "pub1"), MeasuredNode(lab, "pub2")
-    leaf.launcher[:0] = memory_limit(lab)
+def memory(beside: Path | None, lab: Lab) -> Iterator[Result]:
+    """New leaves take turns to catch up. One that exceeds the memory limit ends the run."""
+    plan = [checkout for checkout in (ROOT, beside) if checkout] * ROUNDS
+    lab.up(1 + len(plan), {})
+    hub, limited = MeasuredNode(lab, "pub1"), memory_limit(lab)
     hub.found()
     publish_backlog(hub, BACKLOG)
-    require(lambda: hub.stored("price.*") == BACKLOG, 600, "the backlog at the hub")
-    try:
+
+    def await_backlog(node: MeasuredNode) -> None:
+        require(lambda: node.stored("price.*") == BACKLOG, 1200, f"the backlog at {node.host}")
+
+    await_backlog(hub)
+    times, peaks = [], []
+    for number, checkout in enumerate(plan, 2):
+        leaf = MeasuredNode(lab, f"pub{number}")
+        leaf.launcher = [*limited, str(checkout.resolve() / "sorcha-peer")]
         leaf.join(hub, role="leaf", receive=["price.*"], publish=[])
-        until(lambda: leaf.stored("price.*") == BACKLOG, 1200, PAUSE_SECONDS)
-        time.sleep(SETTLING_SECONDS)
-        envelopes = min(leaf.stored("price.*"), leaf.api("/status")["lastSequence"])
-        peak, resident = leaf.memory_mib("VmHWM"), leaf.memory_mib("VmRSS")
-        outcome = f"{envelopes:,} arrived, at most {peak} MiB resident, then {resident} MiB"
-    except OSError:
-        envelopes, outcome = 0, f"the leaf ended with status {leaf.process.wait(60)}"
-    situation = f"a leaf catches up on {BACKLOG:,} envelopes"
-    yield Result(situation, f"within {LIMIT_MIB} MiB", envelopes == BACKLOG, outcome)
+        start = now()
+        await_backlog(leaf)
+        times.append((checkout, now() - start))
+        peaks.append((checkout, leaf.memory_mib("VmHWM")))
+        leaf.stop()
+    what = f"a leaf catches up on {BACKLOG:,} envelopes within {LIMIT_MIB} MiB"
+    yield medians(f"{what}: seconds", times, MAX_CATCH_UP_TIME)
+    yield medians(f"{what}: peak MiB", peaks)

@@ -14,6 +14,7 @@ final class TopicComparison {
 
   static final String BASELINE_TOPICS = "baseline-topics";
 
+  static final String COLD = "one at a time, in the first minute";
   static final String SMALL = "100 bytes, 8,192 in flight";
   static final String KEYED = "own keys, 1,024 in flight";
   static final String SPREAD = "200 topics, 1,024 in flight";
@@ -74,6 +75,7 @@ final class TopicComparison {
         trial.measure(Comparison.MANY, MANY_IN_FLIGHT, 6);
       }
       default -> {
+        trial.measure(COLD, ONE_IN_FLIGHT, 60);
         warmUp(trial, List.of(ONE_IN_FLIGHT, FEW_IN_FLIGHT, MANY_IN_FLIGHT, SMALL_IN_FLIGHT));
         trial.measure(Comparison.SINGLE, ONE_IN_FLIGHT, 6);
         trial.measure(Comparison.FEW, FEW_IN_FLIGHT, 6);
@@ -124,7 +126,7 @@ final class TopicComparison {
       double mean = 1;
       boolean isCompiling = false;
       for (Load load : loads) {
-        Row row = trial.loader.measure(load, trial.scaled(20.0 / loads.size()));
+        Row row = trial.loader.measure(load, trial.scaled(Math.min(10, 20.0 / loads.size())));
         trial.print("warm-up", row);
         isCompiling |= row.number("jit_percent") > MAX_JIT_PERCENT;
         mean *= Math.pow(row.number("acks_per_s"), 1.0 / loads.size());
