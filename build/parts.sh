@@ -55,8 +55,7 @@ need_system_tools() {
   need python3 python3
   need script bsdutils
   need curl curl
-  need node nodejs
-  need npm npm
+  need_node
   need chromium chromium
   need_unpacked nats-server nats-server
   need_mosquitto
@@ -86,8 +85,6 @@ check_sources() {
 
 part_lint() {
   local status=0 checks
-  need node nodejs
-  need npm npm
   # The compiler's inputs look unchanged to Maven after a build without checks, so it is made to forget them.
   rm -f {.,adapters,tests}/*/target/maven-status/maven-compiler-plugin/*/default-*/inputFiles.lst
   check_sources &
@@ -171,7 +168,7 @@ run_long_class() {
   local seed=${2:-$((RANDOM * 30000 + RANDOM))}
   local options=("-Dseed=$seed")
   need_system_tools
-  [ "$1" != RabbitMqBridgeIT ] || need_from_conda rabbitmq-server
+  [ "$1" != RabbitMqBridgeIT ] || need_rabbitmq
   echo "verify: to repeat this run: ./verify --part $1 --seed $seed"
   # Ten thousand simulated nodes with their tables take 9 GB.
   [ -z "$(find sim/src/test -name "$1.java")" ] || options+=(-Xmx11g -XX:-UseSerialGC -XX:+UseParallelGC)
@@ -191,7 +188,7 @@ part_packages() {
   need debootstrap debootstrap
   need podman podman
   need runc runc
-  need npm npm
+  need_node
   need unzip unzip
   need openssl openssl
   need_mosquitto

@@ -3,7 +3,56 @@
 # A program that cannot be fetched is reported here, and the tests that need it are then named as skipped.
 
 tools=$PWD/target/tools
-PATH=$PATH:$tools/usr/bin:$tools/usr/sbin:$tools/conda/bin
+
+# Debian 12 fixes the versions of its own packages. It lacks these, which come from conda-forge, each into its own folder.
+nodejs=nodejs-20.20.2 ruff=ruff-0.16.9 actionlint=actionlint-1.7.12 rabbitmq=rabbitmq-server-4.2.5
+micromamba_version=2.9.0
+PATH=$tools/$nodejs/bin:$PATH:$tools/usr/bin:$tools/usr/sbin:$tools/$rabbitmq/bin
+
+# Ends the program if the tools of these parts of ./verify cannot be fetched, and prints the command that helps.
+#   require_installers PART…
+require_installers() {
+  local name platform
+  ! command -v micromamba >/dev/null || return 0
+  for name in "$@"; do
+    case $name in
+      lint | RabbitMqBridgeIT) ;;
+      system | coverage | packages | [[:upper:]]*) ! has_node || continue ;;
+      *) continue ;;
+    esac
+    platform=$(uname -sm | sed 's/Linux /linux-/; s/Darwin /osx-/; s/x86_64/64/')
+    echo "micromamba is missing on this machine, and the part $name fetches its tools with it. To install it:" >&2
+    echo "  curl -fL https://micro.mamba.pm/api/micromamba/$platform/$micromamba_version | sudo tar -xj -C /usr/local bin/micromamba" >&2
+    exit 78
+  done
+}
+
+# Whether npm and a Node.js that runs Vite are there: 20.19, 22.12 or later. Debian 12 has version 18.
+has_node() {
+  command -v npm >/dev/null && node -e '
+    const [major, minor] = process.versions.node.split(".").map(Number);
+    process.exit(major > 22 || minor >= { 20: 19, 22: 12 }[major] ? 0 : 1);' 2>/dev/null
+}
+
+need_node() {
+  has_node || need_from_conda node "$nodejs"
+  hash -r
+}
+
+need_rabbitmq() {
+  need_from_conda rabbitmq-server "$rabbitmq"
+}
+
+# These linters run only in their pinned versions, because others have other rules.
+run_ruff() {
+  need_from_conda ruff "$ruff"
+  "$tools/$ruff/bin/ruff" "$@"
+}
+
+run_actionlint() {
+  need_from_conda actionlint "$actionlint"
+  "$tools/$actionlint/bin/actionlint" "$@"
+}
 
 # Installs a Debian package, as root, unless its program is there.
 #   need PROGRAM PACKAGE
@@ -17,10 +66,10 @@ need_unpacked() {
   fetch unpack_program "$@"
 }
 
-# Installs a conda-forge package with micromamba. Debian 12 lacks these programs.
-#   need_from_conda PROGRAM
+# Installs a conda-forge package with micromamba.
+#   need_from_conda PROGRAM PACKAGE-VERSION
 need_from_conda() {
-  fetch install_from_conda "$1" "$1"
+  fetch install_from_conda "$tools/$2/bin/$1" "$2"
 }
 
 # Unpacks Debian's MQTT broker and its commands.
@@ -92,7 +141,5 @@ install_libraries() {
 }
 
 install_from_conda() {
-  local action=create
-  [ ! -d "$tools/conda" ] || action=install
-  micromamba "$action" -y -p "$tools/conda" -c conda-forge "$1"
+  micromamba create -y -p "$tools/$1" -c conda-forge "${1%-*}==${1##*-}"
 }
