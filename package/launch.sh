@@ -85,11 +85,28 @@ replace_collector() {
   [ -z "$chosen" ] || options="-XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseG1GC $chosen $options"
 }
 
+# Whether the user's options choose a collector or shape its heap, or name a file that may. A leaf's flags would contradict them.
+tunes_collector() {
+  for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $options ${_JAVA_OPTIONS:-}; do
+    case $option in
+      -XX:[+-]Use*GC | -XX:*G1* | -XX:MaxGCPause* | -Xms* | -Xmn* | -XX:*NewSize=* | -XX:*Ratio=*) return 0 ;;
+      -XX:InitialHeapSize=* | -XX:MinHeapSize=* | -XX:InitialRAMPercentage=* | @* | -XX:Flags=* | -XX:VMOptionsFile=*) return 0 ;;
+    esac
+  done
+  return 1
+}
+
+# Prints the value of a configuration variable, whose name the node accepts in any case.
+#   setting NAME
+setting() {
+  env | grep -i "^PeerService__$1=" | sed 's/^[^=]*=//' || true
+}
+
 # Whether the node of a run command is a leaf, by its certificate, or by its invitation if it has none yet. Only the node
 # parses the configuration, so it reports a wrong result (JvmProfile).
 #   is_leaf COMMAND…
 is_leaf() (
-  folder=${PeerService__DataDir:-} invitation=${PeerService__Security__Invitation:-} config="" previous=""
+  folder=$(setting DataDir) invitation=$(setting Security__Invitation) config="" previous=""
   for argument; do
     case $previous in
       --data-dir | --join | --config) argument=$previous=$argument ;;
@@ -107,7 +124,7 @@ is_leaf() (
   fi
   certificate=${folder:-${SORCHA_PEER_DATA_DIR:-peer-data}}/network/member.crt
   if [ -f "$certificate" ]; then
-    sed -e '/-BEGIN/d' -e '/-END/,$d' <"$certificate" | base64 -d | LC_ALL=C grep -aq 'sorcha://[^/]*/leaf/'
+    sed -e '/-BEGIN/d' -e '/-END/,$d' -e 's/[[:space:]]//g' <"$certificate" | base64 -d | LC_ALL=C grep -a 'sorcha://[^/]*/leaf/' >/dev/null
   else
     # In Base64, this is the first byte of an invitation of version 2, which only leaves get.
     case $invitation in *:A[ghijklmnopqrstuv]*) ;; *) return 1 ;; esac
@@ -187,6 +204,7 @@ launch() {
   # Standard output holds data, such as a backup or JSON, so the JVM's own messages go to standard error.
   [ "$kind" = run ] || set -- -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning:stderr "$@"
   [ -z "$runtime" ] || set -- "-Dsorcha.runtime=$runtime" "$@"
+  [ "$runtime" != leaf ] || tunes_collector || set -- "@$flags/leaf-heap" "$@"
   [ "$runtime" != leaf ] || set -- "@$flags/leaf" "$@"
   case $kind in run | large-demo) set -- "@$flags/compiler" "$@" ;; esac
   [ -z "$hashes" ] || set -- "@$flags/hashing" "$@"

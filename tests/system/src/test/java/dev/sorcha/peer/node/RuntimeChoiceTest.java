@@ -28,6 +28,8 @@ final class RuntimeChoiceTest {
   static void createFolders() throws Exception {
     copyCertificate("leaf", "peer-data");
     copyCertificate("leaf", "my leaf");
+    Path edited = home.resolve("my leaf/network/member.crt");
+    Files.writeString(edited, Files.readString(edited).replace("\n", "\r\n"));
     copyCertificate("killed", "hub");
     Files.writeString(home.resolve("plain.yaml"), "# data-dir: hub\nmetered: true\n");
     Files.writeString(home.resolve("hub.json"), "{\"DataDir\": \"hub\"}");
@@ -48,6 +50,7 @@ final class RuntimeChoiceTest {
     "run --data-dir new, full",
     "SORCHA_PEER_DATA_DIR=hub run, full",
     "SORCHA_PEER_DATA_DIR=peer-data PeerService__DataDir=hub run, full",
+    "PEERSERVICE__DATADIR=hub run, full",
     "run --config plain.yaml, leaf",
     "run --config hub.json, full",
     "run --config hub.json --data-dir peer-data, leaf",
@@ -67,6 +70,22 @@ final class RuntimeChoiceTest {
         .doesNotContain("@jvm/leaf");
     assertThat(launch("run --data-dir hub --join " + invitation(digit, true)).output())
         .doesNotContain("@jvm/leaf");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SORCHA_PEER_OPTS=-Xmx1g, true",
+    "SORCHA_PEER_OPTS=-Xms8m, false",
+    "SORCHA_PEER_OPTS=-XX:-UseSerialGC, false",
+    "SORCHA_PEER_OPTS=-XX:G1PeriodicGCInterval=60000, false",
+    "SORCHA_PEER_OPTS=-XX:NewRatio=2, false",
+    "JAVA_TOOL_OPTIONS=-Xmn64m, false"
+  })
+  void leafGetsItsCollectorUnlessTheUserTunesOne(String options, boolean getsIt) throws Exception {
+    String command = launch(options + " run").output();
+
+    assertThat(command).contains("@jvm/leaf ");
+    assertThat(command.contains("@jvm/leaf-heap")).isEqualTo(getsIt);
   }
 
   @Test
@@ -94,6 +113,6 @@ final class RuntimeChoiceTest {
     String script = ". \"$0\"; run() { launch echo jvm none run \"$@\"; }; " + command;
     return Command.of("sh", "-euc", script, Checkout.file("package/launch.sh"))
         .in(home)
-        .without("SORCHA_PEER_.*|PeerService__.*");
+        .without(".*_OPTIONS|SORCHA_PEER_.*|PeerService__.*");
   }
 }

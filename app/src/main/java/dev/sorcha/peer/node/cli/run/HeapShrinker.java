@@ -48,9 +48,8 @@ final class HeapShrinker {
   private static void run() {
     var vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     // An operator who chooses the collector or its interval has decided about pauses.
-    String ours = JvmProfile.isForLeaf() ? "UseSerialGC" : "UseG1GC";
-    if (!Boolean.parseBoolean(vm.getVMOption(ours).getValue())
-        || vm.getVMOption("G1PeriodicGCInterval").getOrigin() != VMOption.Origin.DEFAULT) {
+    boolean isOurs = isSet(vm, "UseG1GC") || (JvmProfile.isForLeaf() && isSet(vm, "UseSerialGC"));
+    if (!isOurs || vm.getVMOption("G1PeriodicGCInterval").getOrigin() != VMOption.Origin.DEFAULT) {
       return;
     }
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
@@ -67,6 +66,10 @@ final class HeapShrinker {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static boolean isSet(HotSpotDiagnosticMXBean vm, String flag) {
+    return Boolean.parseBoolean(vm.getVMOption(flag).getValue());
   }
 
   void onIntervalEnded() {
