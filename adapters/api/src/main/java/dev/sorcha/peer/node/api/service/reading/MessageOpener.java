@@ -39,6 +39,10 @@ public final class MessageOpener implements AutoCloseable {
   private final int maxLoadedBytes;
 
   private final Map<TxId, Transaction> ahead = new HashMap<>();
+
+  /** The announced rows after those whose envelopes were read. */
+  private List<Delivered> unread = List.of();
+
   private @Nullable Opened current;
   private Optional<OpenBody> file = Optional.empty();
 
@@ -53,24 +57,36 @@ public final class MessageOpener implements AutoCloseable {
   }
 
   /**
-   * Reads the first envelopes of these rows at once, while they are small and follow each other in
-   * the log. Each would otherwise cost a search and a turn of the store's thread.
+   * Announces the rows for the next calls of {@link #next}. It then reads several envelopes at once,
+   * while they are small and follow each other in the log. Each would otherwise cost a search and a
+   * turn of the store's thread, and a reader that has fallen behind on a busy node would stay
+   * behind.
    */
   public void readAhead(List<Delivered> rows) {
+    unread = rows;
+  }
+
+  /** Takes the first run of envelopes from the unread rows. A large one is left to its own read. */
+  private void readRun() {
     List<TxId> ids = new ArrayList<>();
     long sequence = 0;
     long bytes = 0;
-    for (Delivered row : rows) {
+    int taken = 0;
+    for (Delivered row : unread) {
       IndexEntry entry = row.message().orElseThrow();
       if (entry.sequence() != sequence) {
         bytes += entry.sizeBytes();
-        if (bytes > MAX_READ_AHEAD_BYTES || (!ids.isEmpty() && entry.sequence() != sequence + 1)) {
+        if (taken > 0 && (bytes > MAX_READ_AHEAD_BYTES || entry.sequence() != sequence + 1)) {
           break;
         }
-        ids.add(entry.hash());
+        if (bytes <= MAX_READ_AHEAD_BYTES) {
+          ids.add(entry.hash());
+        }
         sequence = entry.sequence();
       }
+      taken++;
     }
+    unread = unread.subList(taken, unread.size());
     ahead.clear();
     reader.findStored(ids).forEach(body -> ahead.put(body.id(), body));
   }
@@ -81,6 +97,9 @@ public final class MessageOpener implements AutoCloseable {
    * @throws ApiException with the reason if the stream must end
    */
   public Optional<OpenedMessage> next(Feed feed, Delivered row) {
+    if (!unread.isEmpty() && unread.getFirst().sequence() == row.sequence()) {
+      readRun();
+    }
     Optional<OpenedMessage> message = open(row, feed.deliveries(row));
     if (message.isEmpty()) {
       feed.requireUndamaged(row);
