@@ -23,12 +23,14 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
 
   private static final long PAUSE_MILLIS = 20;
 
+  private static final Duration CENSUS_INTERVAL = Duration.ofSeconds(1);
+
   /**
-   * A process that opens a thousand links may leave a few incomplete for minutes, and a check that
-   * has timed out on a busy machine is repeated only after a quarter of an hour. Gossip needs
+   * The demo begins without the last links and checks once none has been added for this long. A dial
+   * or check that has timed out on a busy machine is repeated only after minutes, and gossip needs
    * neither.
    */
-  private static final Duration STRAGGLER_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STANDSTILL = Duration.ofSeconds(5);
 
   Map<String, Object> toJson() {
     Map<String, Object> json = new LinkedHashMap<>();
@@ -49,34 +51,77 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
     Milestone all = new Milestone(status -> status.peers().size() >= others);
     Milestone linked = new Milestone(status -> status.reachable() >= links);
     Milestone checked =
-        new Milestone(status ->
-            status.reachable() >= links
-                && status.peers().stream().allMatch(peer -> peer.tried() || !peer.reachable()));
+        new Milestone(status -> status.reachable() >= links && unchecked(status) == 0);
     int requiredLinks = links > LinkConfig.DEFAULT.linkAllUpTo() ? links - links / 10 : links;
     Milestone nearlyLinked =
         new Milestone(
             status -> status.peers().size() >= others && status.reachable() >= requiredLinks);
     List<Milestone> milestones = List.of(half, all, nearlyLinked, linked, checked);
+    Census census = new Census(links);
     while (System.nanoTime() - startedNanos < timeout.toNanos()) {
       for (Milestone milestone : milestones) {
         milestone.look(nodes, startedNanos);
       }
-      boolean leavesStragglers =
-          nearlyLinked.millis >= 0
-              && System.nanoTime() - startedNanos
-                  > STRAGGLER_TIMEOUT.plusMillis(nearlyLinked.millis).toNanos();
+      census.takeIfDue(nodes);
+      boolean leavesStragglers = nearlyLinked.millis >= 0 && census.isAtStandstill();
       if (leavesStragglers || milestones.stream().allMatch(milestone -> milestone.millis >= 0)) {
         return Optional.of(
             new DemoDiscovery(half.millis, all.millis, linked.millis, checked.millis));
       }
       if (linked.millis < 0) {
-        progress.reached(StartProgress.Step.LINKED, linked.next);
+        progress.reached(StartProgress.Step.LINKED, census.linked);
       } else {
-        progress.reached(StartProgress.Step.CHECKED, checked.next);
+        progress.reached(StartProgress.Step.CHECKED, census.checked);
       }
       Thread.sleep(PAUSE_MILLIS);
     }
     return Optional.empty();
+  }
+
+  /** Counts the linked peers whose listening address a node has not tried yet. */
+  private static long unchecked(NodeStatus status) {
+    return status.peers().stream().filter(peer -> peer.reachable() && !peer.tried()).count();
+  }
+
+  /** Counts how far all nodes have got, which a {@link Milestone} does not know. */
+  private static final class Census {
+    private final int links;
+    private long takenAt = System.nanoTime();
+    private long grewAt = takenAt;
+
+    /** The highest sum of links and checked addresses so far. */
+    private long maxSteps;
+
+    /** The nodes that have all their links, and those that have checked all their linked peers. */
+    private int linked;
+
+    private int checked;
+
+    Census(int links) {
+      this.links = links;
+    }
+
+    void takeIfDue(List<PeerNode> nodes) throws InterruptedException {
+      if (System.nanoTime() - takenAt < CENSUS_INTERVAL.toNanos()) {
+        return;
+      }
+      long steps = 0;
+      linked = 0;
+      checked = 0;
+      for (PeerNode node : nodes) {
+        NodeStatus status = DemoNetwork.status(node);
+        steps += 2L * status.reachable() - unchecked(status);
+        linked += status.reachable() >= links ? 1 : 0;
+        checked += unchecked(status) == 0 ? 1 : 0;
+      }
+      takenAt = System.nanoTime();
+      grewAt = steps > maxSteps ? takenAt : grewAt;
+      maxSteps = Math.max(maxSteps, steps);
+    }
+
+    boolean isAtStandstill() {
+      return takenAt - grewAt >= STANDSTILL.toNanos();
+    }
   }
 
   /**
