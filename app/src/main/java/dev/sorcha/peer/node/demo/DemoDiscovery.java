@@ -26,9 +26,8 @@ record DemoDiscovery(long allKnowHalf, long allKnowAll, long linked, long checke
   private static final Duration CENSUS_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * The demo begins without the last links and checks once none has been added for this long. A dial
-   * or check that has timed out on a busy machine is repeated only after minutes, and gossip needs
-   * neither.
+   * The demo begins without the last links and checks once none has been added for this long. They
+   * may take minutes, and gossip needs neither.
    */
   private static final Duration STANDSTILL = Duration.ofSeconds(5);
 

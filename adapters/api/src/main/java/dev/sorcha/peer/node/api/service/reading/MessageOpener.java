@@ -57,9 +57,9 @@ public final class MessageOpener implements AutoCloseable {
   }
 
   /**
-   * Announces the rows for the next calls of {@link #next}. It then reads several envelopes at once,
-   * while they are small and follow each other in the log. Each would otherwise cost a search and a
-   * turn of the store's thread, and a reader that has fallen behind on a busy node would stay
+   * Announces the rows for the next calls of {@link #next}. It then reads several envelopes at
+   * once, while they are small and follow each other in the log. Each would otherwise cost a search
+   * and a turn of the store's thread, and a reader that has fallen behind on a busy node would stay
    * behind.
    */
   public void readAhead(List<Delivered> rows) {
