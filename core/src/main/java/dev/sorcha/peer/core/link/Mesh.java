@@ -61,6 +61,11 @@ public final class Mesh {
     return knownBefore <= (rests(now) ? config.linkAllAtRestUpTo() : config.linkAllUpTo());
   }
 
+  /** Whether the mesh is full, or becomes full unless the network keeps growing. */
+  public boolean isWholeAtRest() {
+    return knownBefore <= config.linkAllAtRestUpTo();
+  }
+
   private boolean rests(Instant now) {
     return !knownSince.plus(config.growthPause()).isAfter(now);
   }

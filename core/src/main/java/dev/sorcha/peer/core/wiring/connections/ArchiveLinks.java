@@ -51,7 +51,7 @@ public final class ArchiveLinks {
       PeerId archive = dialled.orElseThrow();
       dialled = Optional.empty();
       if (own.size() > config.outbound()) {
-        lifecycle.leave(archive, "the history is complete", now, out);
+        lifecycle.leaveIfSpare(archive, "the history is complete", now, out);
       }
     }
   }

@@ -225,14 +225,14 @@ public final class AuditConnections {
     int free = config.link().outbound() - neighbours.size();
     Optional<PeerId> winner = visit.winner().filter(linked::contains);
     if (winner.isPresent() && free-- <= 0) {
-      lifecycle.leave(
+      lifecycle.leaveIfSpare(
           neighbours.getLast(), "another peer brings transactions that it withholds", now, out);
     }
     for (PeerId peer : visit.brought.keySet()) {
       // Reconciliation needs a stream.
       if (links.route(peer) instanceof Router.Route.Unary
           || (linked.contains(peer) && !winner.equals(Optional.of(peer)) && free-- <= 0)) {
-        lifecycle.leave(peer, "the audit connection has ended", now, out);
+        lifecycle.leaveIfSpare(peer, "the audit connection has ended", now, out);
       }
     }
   }

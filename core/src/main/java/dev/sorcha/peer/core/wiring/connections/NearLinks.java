@@ -103,7 +103,7 @@ public final class NearLinks {
         tooMany || others.isEmpty() ? farthest() : Optional.of(others.getLast());
     goes.ifPresent(peer -> {
       near.remove(peer);
-      lifecycle.leave(peer, "replaced by a nearer peer", now, out);
+      lifecycle.leaveIfSpare(peer, "replaced by a nearer peer", now, out);
     });
   }
 }

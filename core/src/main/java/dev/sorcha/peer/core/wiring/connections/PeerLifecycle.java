@@ -159,6 +159,16 @@ public final class PeerLifecycle implements MembershipControl.Connections {
   }
 
   /**
+   * Closes a link that a large network can spare. A small one that is still growing keeps it,
+   * because its full mesh would lack that link until the pause of both ends is over.
+   */
+  void leaveIfSpare(PeerId peer, String reason, Instant now, Effects out) {
+    if (!dialling.isWholeAtRest()) {
+      leave(peer, reason, now, out);
+    }
+  }
+
+  /**
    * Closes every connection to a silent peer.
    *
    * @param excused whether other peers reach the peer, or this node has moved

@@ -169,6 +169,11 @@ public final class Dialling {
     return mesh.isWhole(now);
   }
 
+  /** Whether the network is small enough for a full mesh once it has stopped growing. */
+  public boolean isWholeAtRest() {
+    return mesh.isWholeAtRest();
+  }
+
   /**
    * Dials a peer that is much nearer than others, if the table has one and a dial is free.
    *
