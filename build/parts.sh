@@ -5,6 +5,13 @@
 reports=target/reports
 part=
 fill_lanes=false
+# The system tier runs even the untagged tests of these modules, so the quick tier neither builds them nor downloads Kafka.
+system_modules=(tests/system testkit sinks)
+quick_tags='!lint & !system & !long'
+# The modules whose tests run. Empty means all that were built.
+tested_modules=()
+# Whether an earlier long class of this run has built the modules.
+is_built=false
 # A test class that takes longer than this hangs. A simulation can wait long for an idle processor.
 class_minutes=45
 long_class_minutes=240
@@ -41,6 +48,7 @@ build_modules() {
 #   run_tests TAGS CLASSES MINUTES [JVM_OPTION…]
 run_tests() {
   local built=({,adapters/,tests/}*/target/class-path) runner=(tests/runner/target/sorcha-peer-*.jar)
+  [ ${#tested_modules[@]} = 0 ] || built=("${tested_modules[@]}")
   java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dlanes.fill=$fill_lanes" -cp "${runner[0]}:$(cat tests/runner/target/class-path)" \
     dev.sorcha.peer.runner.TestRun "$reports/$part" tests/data/reruns.txt "$@" "${built[@]%/target/class-path}"
 }
@@ -96,18 +104,26 @@ part_lint() {
 
 part_quick() {
   local fill_lanes=true
-  build_modules -pl '!package/bom'
+  build_modules -pl "$(printf '!%s,' "${system_modules[@]}")"'!package/bom'
   # These tests end before the optimising compiler has paid off, even in the simulator. Much of their time goes into loading
-  # classes, so verifying the bytecode is left to the launched network and the system tier.
-  run_tests '!lint & !system & !long' '.*' "$class_minutes" -XX:TieredStopAtLevel=1 \
+  # classes, so verifying the bytecode is left to the system tier.
+  run_tests "$quick_tags" '.*' "$class_minutes" -XX:TieredStopAtLevel=1 \
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
 }
 
+run_untagged_system_tests() {
+  local part=$part/untagged tested_modules=("${system_modules[@]}")
+  run_tests "$quick_tags" '.*' "$class_minutes"
+}
+
 part_system() {
+  local status=0
   need_system_tools &
   build_modules -Pbrowser
   wait
-  run_tests 'system & !long' '.*' "$class_minutes"
+  run_untagged_system_tests || status=$?
+  run_tests 'system & !long' '.*' "$class_minutes" || status=$?
+  return "$status"
 }
 
 part_browser() {
@@ -174,7 +190,7 @@ run_long_class() {
   [ -z "$(find sim/src/test -name "$1.java")" ] || options+=(-Xmx11g -XX:-UseSerialGC -XX:+UseParallelGC)
   if [ -n "$(find tests/browser/src/test -name "$1.java")" ]; then
     build_modules -Pbrowser
-  else
+  elif ! $is_built; then
     build_modules
   fi
   run_tests 'long & !random' "$1" "$long_class_minutes" "${options[@]}"

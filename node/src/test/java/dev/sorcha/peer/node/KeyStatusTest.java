@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the status of a key along a real log, for each way to restrict membership. */
 @Timeout(120)
+@Tag("system")
 final class KeyStatusTest {
   private final KeyPair pair = KeyFiles.newKey();
   private final PeerId key = PeerIds.of(pair.getPublic());

@@ -105,6 +105,7 @@ final class PurposesTest {
   }
 
   @Test
+  @Tag("system")
   void archiveNodeDoesNotStartWithoutItsSetting() throws Exception {
     try (Nodes nodes = new Nodes(folder)) {
       NodeSettings ordinary = nodes.settings("elm");

@@ -396,6 +396,7 @@ final class PullsTest {
    */
   @Test
   @Tag("random")
+  @Tag("system")
   void rulesHoldUnderRandomInputs() {
     for (int seed : Seeds.range(0, 300)) {
       new Battle(seed).fight();

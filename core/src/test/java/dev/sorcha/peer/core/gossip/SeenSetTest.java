@@ -82,6 +82,7 @@ final class SeenSetTest {
    */
   @Test
   @Tag("random")
+  @Tag("system")
   void behavesLikeInsertionOrderedSet() {
     for (int seed : Seeds.range(0, 300)) {
       SplittableRandom random = new SplittableRandom(seed);

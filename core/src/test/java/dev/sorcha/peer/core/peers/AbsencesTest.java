@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lost peers stay visible and count against the network state. */
@@ -52,6 +53,7 @@ final class AbsencesTest {
   }
 
   @Test
+  @Tag("system")
   void crashedPeerStaysVisibleForThreeDays() {
     Instant lastSeen = bench.now;
     crashes(1);

@@ -92,6 +92,7 @@ final class DepartedTest {
   }
 
   @Test
+  @Tag("system")
   void hearsayAdvancesRetryOncePerFiveMinutes() {
     bench.passes(Duration.ofDays(2));
     bench.calls.clear();

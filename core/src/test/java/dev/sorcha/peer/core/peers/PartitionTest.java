@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -174,6 +175,7 @@ final class PartitionTest {
   }
 
   @Test
+  @Tag("system")
   void suspicionRetriesDepartedPeersAtOnce() {
     network();
     bench.linksTo(info(30));

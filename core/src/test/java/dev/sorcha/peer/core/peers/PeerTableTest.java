@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bounds of the table for one source, one net group and one claiming peer. */
@@ -69,6 +70,7 @@ final class PeerTableTest {
   }
 
   @Test
+  @Tag("system")
   void oneSourceFillsFewBuckets() {
     int max = 0;
     for (int key = 0; key < 20; key++) {
@@ -92,6 +94,7 @@ final class PeerTableTest {
 
   /** In a young network one bootstrap node knows all peers. */
   @Test
+  @Tag("system")
   void bootstrapNodeFillsQuarterOfTable() {
     for (int key = 0; key < 20; key++) {
       PeerTable told = new PeerTable(1_000, peer(500));

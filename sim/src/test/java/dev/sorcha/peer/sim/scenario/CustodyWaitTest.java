@@ -117,6 +117,7 @@ final class CustodyWaitTest {
   }
 
   @Test
+  @Tag("system")
   void peersGetAnAwaitedTransactionDuringItsFsyncAndReturnItAfterACrash() {
     assertThat(holdersAfterCrashDuringFsync(2)).isEqualTo(3);
     assertThat(holdersAfterCrashDuringFsync(0)).as("without a wait for copies").isZero();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * One of four nodes is away while the others go on. Nodes keep 400 IDs in memory and compare 32 in
  * a round. The simulated store fails the run if a node saves a transaction twice.
  */
+@Tag("system")
 final class LongAbsenceTest {
 
   private static final int REMEMBERED = 400;
@@ -46,7 +47,6 @@ final class LongAbsenceTest {
 
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 2", "false, 3", "true, 4"})
-  @Tag("system")
   void nodeThatMissedLittleCatchesUpAndRepeatsNothing(boolean isArchive, long seed) {
     Stage stage = stage(isArchive, seed);
 
@@ -57,7 +57,6 @@ final class LongAbsenceTest {
 
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 2", "false, 3", "true, 4"})
-  @Tag("system")
   void nodeThatMissedMoreThanFitsInMemoryGetsEverythingOnce(boolean isArchive, long seed) {
     Stage stage = stage(isArchive, seed);
 

@@ -8,11 +8,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Networks in which nodes differ in their abilities. */
+@Tag("system")
 class MixedTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10, 50, 90})
-  @Tag("system")
   void deliversEverythingAmongLegacyPeers(int percent) {
     ScriptReport report = Runs.run(new Mixed(20, 7, percent, 10));
 
@@ -28,7 +28,6 @@ class MixedTest {
 
   /** Fewer places for links than nodes that need one. The other nodes poll for news. */
   @Test
-  @Tag("system")
   void deliversEverythingToNodesWithoutRoomForALink() {
     ScriptReport report = Runs.run(new Hidden(80, 7, 98, 2));
 

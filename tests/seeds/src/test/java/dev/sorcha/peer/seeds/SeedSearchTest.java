@@ -117,6 +117,7 @@ final class SeedSearchTest {
   }
 
   @Test
+  @Tag("system")
   void searchContinuesUntilEverySituationIsReachedOrUpToALimit() throws IOException {
     assertThat(extraSeedsOf(SampleWinter.class)).isEqualTo(1);
     assertThat(extraSeedsOf(SampleLife.class)).isEqualTo(SeedSearch.MAX_EXTRA_SEEDS);

@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where a subscriber of {@code stock.*} continues after the index is lost. */
+@Tag("system")
 final class BookmarkTest {
   private static final String NAME = "books";
   private static final MessageSelection STOCK = MessageSelection.parse("stock.*");

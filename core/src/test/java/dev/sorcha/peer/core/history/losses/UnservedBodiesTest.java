@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class UnservedBodiesTest {
@@ -43,6 +44,7 @@ final class UnservedBodiesTest {
   }
 
   @Test
+  @Tag("system")
   void staysWithinItsLimits() {
     IntStream.range(0, 300).forEach(i -> table.add(page(i, 1)));
     assertThat(table.all()).hasSize(UnservedBodies.MAX_PAGES);

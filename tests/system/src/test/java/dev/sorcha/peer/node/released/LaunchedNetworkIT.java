@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The quick tier's test of the packaged program: both promises, across a kill of the origin. */
+/** The shortest test of the packaged program: both promises, across a kill of the origin. */
 final class LaunchedNetworkIT {
 
   private final NodeApi api = new NodeApi();

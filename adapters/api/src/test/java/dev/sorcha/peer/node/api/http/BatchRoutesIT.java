@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the binary routes for many transactions at a time. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class BatchRoutesIT {
 
   private static final int LARGEST = 3 << 20;

@@ -78,6 +78,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tests topics over both APIs, on a real store. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class TopicsIT {
 
   private static final EnvelopeSigner MILL =
@@ -315,7 +316,6 @@ final class TopicsIT {
   }
 
   @Test
-  @Tag("system")
   void searchFindsMessageByIdEnvelopeAndContent() throws Exception {
     String envelope =
         post(
@@ -879,7 +879,6 @@ final class TopicsIT {
   }
 
   @Test
-  @Tag("system")
   void onlyTheFirstMessageOfAnOlderStreamSaysThatItBeganEarlier() throws Exception {
     receive("prices", 501, "first");
     receive("prices", 502, "second");

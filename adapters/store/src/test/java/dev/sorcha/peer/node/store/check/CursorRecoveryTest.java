@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage to the database, the cursors or the mark neither forgets nor moves a subscriber. */
+@Tag("system")
 final class CursorRecoveryTest {
 
   @TempDir Path folder;
@@ -241,7 +242,6 @@ final class CursorRecoveryTest {
   }
 
   @Test
-  @Tag("system")
   void upgradeRecoversTheSubscribersOfAnUnreadablePage() throws Exception {
     Path released = ReleasedData.unpack("6948564", "stopped", folder);
     Path file = released.resolve(TransactionStore.QUEUE_FILE);

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ final class RejectionRowsTest {
 
   @ParameterizedTest
   @CsvSource({"1000, 1", "2, 8388608"})
+  @Tag("system")
   void rejectionsBeyondAnOriginsShareAreCountedUntilAllAreDiscarded(int share, int size)
       throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {

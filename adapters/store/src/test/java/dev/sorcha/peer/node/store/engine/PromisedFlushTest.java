@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ final class PromisedFlushTest {
 
   /** Compaction deletes the records behind saved marks. */
   @Test
+  @Tag("system")
   void movedMarksAreCommittedWithAFlush() throws Exception {
     Connection writer =
         OpenStore.database(folder.resolve(TransactionStore.QUEUE_FILE)).openWriter();

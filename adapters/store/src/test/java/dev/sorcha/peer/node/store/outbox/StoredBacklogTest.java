@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -204,6 +205,7 @@ final class StoredBacklogTest {
   }
 
   @Test
+  @Tag("system")
   void longOutboxOfALostDatabaseReturnsMostlyAsABacklog() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       defer(open, accept(open, 0, 9_000, NOBODY));

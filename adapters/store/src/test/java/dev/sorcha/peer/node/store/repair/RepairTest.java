@@ -48,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the store notices damage and repairs it, without a core or peers. */
+@Tag("system")
 final class RepairTest {
 
   private static final int BYTES = 903;
@@ -456,7 +457,6 @@ final class RepairTest {
 
   @ParameterizedTest
   @CsvSource({"tx_queue.db, 4096", "sequence.mark, 3", "cursors.mark, 30"})
-  @Tag("system")
   void damagedDatabaseOrMarkCountsAsARepairedFile(String name, int offset) throws Exception {
     fill(3);
     flip(folder.resolve(name), offset);
