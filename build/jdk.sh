@@ -101,6 +101,10 @@ install_command() {
     none:maven) echo "Unpack Maven from https://maven.apache.org/download.cgi, and add its folder bin to the PATH." ;;
     none:jdk)
       cpu=$(uname -m)
+      # A minimal Debian has no curl.
+      if ! command -v curl >/dev/null && command -v apt-get >/dev/null; then
+        printf 'sudo apt-get update && sudo apt-get install curl ca-certificates && '
+      fi
       echo "mkdir -p ~/.jdks && curl -fL" \
         "https://api.adoptium.net/v3/binary/latest/$jdk_needed/ga/linux/${cpu/x86_64/x64}/jdk/hotspot/normal/eclipse | tar -xz -C ~/.jdks"
       ;;

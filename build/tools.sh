@@ -13,15 +13,23 @@ PATH=$tools/$nodejs/bin:$PATH:$tools/usr/bin:$tools/usr/sbin:$tools/$rabbitmq/bi
 #   require_installers PART…
 require_installers() {
   local name platform
-  ! command -v micromamba >/dev/null || return 0
   for name in "$@"; do
     case $name in
-      lint | RabbitMqBridgeIT) ;;
-      system | coverage | packages | [[:upper:]]*) ! has_node || continue ;;
+      lint | system | coverage | packages | [[:upper:]]*) ;;
       *) continue ;;
     esac
+    if ! command -v git >/dev/null; then
+      echo "Git is missing on this machine, and the part $name needs it. To install it:" >&2
+      echo "  sudo apt-get update && sudo apt-get install git" >&2
+      exit 78
+    fi
+    ! command -v micromamba >/dev/null || continue
+    [[ $name = lint || $name = RabbitMqBridgeIT ]] || ! has_node || continue
     platform=$(uname -sm | sed 's/Linux /linux-/; s/Darwin /osx-/; s/x86_64/64/')
     echo "micromamba is missing on this machine, and the part $name fetches its tools with it. To install it:" >&2
+    if ! command -v curl >/dev/null || ! command -v bzip2 >/dev/null; then
+      echo "  sudo apt-get update && sudo apt-get install curl ca-certificates bzip2" >&2
+    fi
     echo "  curl -fL https://micro.mamba.pm/api/micromamba/$platform/$micromamba_version | sudo tar -xj -C /usr/local bin/micromamba" >&2
     exit 78
   done

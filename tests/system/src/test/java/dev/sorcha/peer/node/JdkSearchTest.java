@@ -67,7 +67,7 @@ final class JdkSearchTest {
     program("bin/apt-cache", "exit 100");
 
     assertThat(search())
-        .contains("JDK 90 is missing", "/90/ga/linux/x64/", "tar -xz -C ~/.jdks")
+        .contains("JDK 90 is missing", "install curl", "/90/ga/linux/x64/", "tar -xz -C ~/.jdks")
         .doesNotContain("Maven");
   }
 
