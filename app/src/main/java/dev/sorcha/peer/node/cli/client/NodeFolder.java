@@ -20,6 +20,9 @@ public record NodeFolder(Path path) {
 
   private static final int MAX_TOKEN_FILE_BYTES = 64 << 10;
 
+  /** The folder does not record a node's settings, and a start without them takes the defaults. */
+  private static final String WITH_ITS_CONFIG = ", and add its --config if it has one";
+
   /** Returns the file that exists only while the node runs. */
   public Path nodeFile() {
     return path.resolve("node.json");
@@ -57,7 +60,8 @@ public record NodeFolder(Path path) {
               + path
               + " was killed or crashed (process "
               + process.pid()
-              + " is gone): start it again with 'sorcha-peer run'");
+              + " is gone): start it again with 'sorcha-peer run'"
+              + WITH_ITS_CONFIG);
     }
     return node;
   }
@@ -73,7 +77,7 @@ public record NodeFolder(Path path) {
     } catch (NoSuchFileException missing) {
       throw NodeUnreachable.notRunning(
           Files.isDirectory(path)
-              ? "no node runs in " + path + ": start one with 'sorcha-peer run'"
+              ? "no node runs in " + path + ": start one with 'sorcha-peer run'" + WITH_ITS_CONFIG
               : "there is no folder "
                   + path
                   + ": start a node there with 'sorcha-peer run', or name its folder with"

@@ -21,12 +21,20 @@ public final class RunningNodes {
   /** Longest list: a demo runs this many nodes in one process. */
   private static final int MAX_LISTED = 20;
 
+  /**
+   * The folder in which build/train.sh runs throwaway nodes, often beside a user's first command.
+   */
+  private static final String TRAINING_FOLDER = "caches.new";
+
   private RunningNodes() {}
 
   /** Returns one line per node: its name and the option for its folder. */
   public static List<String> lines() {
     List<List<String>> rows = new ArrayList<>();
     for (Path folder : folders()) {
+      if (folder.resolveSibling("").endsWith(TRAINING_FOLDER)) {
+        continue;
+      }
       try {
         rows.add(
             List.of(

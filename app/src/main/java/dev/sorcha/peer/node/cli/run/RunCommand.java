@@ -91,7 +91,7 @@ public final class RunCommand extends Subcommand {
       live = options.configuration(console().environment());
     } catch (ConfigException wrong) {
       wrong.problems().forEach(problem -> lines.stage("config", "FAIL", problem));
-      lines.remedy("correct these values; 'sorcha-peer config schema' describes every key");
+      lines.remedy("correct what has failed; 'sorcha-peer config schema' describes every key");
       return ExitCode.CONFIG;
     }
     Configuration configuration = live.current();

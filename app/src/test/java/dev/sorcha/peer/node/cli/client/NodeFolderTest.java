@@ -44,7 +44,7 @@ final class NodeFolderTest {
                 + folder
                 + ": start one with 'sorcha-peer run --data-dir "
                 + folder
-                + "'");
+                + "', and add its --config");
   }
 
   @Test
@@ -79,21 +79,25 @@ final class NodeFolderTest {
 
   @Test
   @Tag("system")
-  void commandWithoutANodeListsThoseOfThisMachine() throws IOException {
-    Path other = Files.createDirectory(folder.resolve("other"));
-    Files.writeString(
-        other.resolve("node.json"),
-        "{\"pid\":%d,\"name\":\"alder\"}".formatted(ProcessHandle.current().pid()));
+  void commandWithoutANodeListsThoseOfThisMachineExceptTrainingNodes() throws IOException {
+    Path other = folder.resolve("other");
     assumeThat(Path.of("/proc/self/fd")).exists();
 
-    try (FileChannel lock =
-        FileChannel.open(
-            other.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      assertThat(lock.isOpen()).isTrue();
+    try (FileChannel _ = pretendToRun("alder", other);
+        FileChannel _ = pretendToRun("trainee", folder.resolve("caches.new/node"))) {
       assertThat(status(folder).err())
           .contains("Nodes running on this machine:")
-          .containsPattern("alder +--data-dir " + other);
+          .containsPattern("alder +--data-dir " + other)
+          .doesNotContain("trainee");
     }
+  }
+
+  private static FileChannel pretendToRun(String name, Path data) throws IOException {
+    Files.writeString(
+        Files.createDirectories(data).resolve("node.json"),
+        "{\"pid\":%d,\"name\":\"%s\"}".formatted(ProcessHandle.current().pid(), name));
+    return FileChannel.open(
+        data.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 
   @Test

@@ -173,7 +173,7 @@ final class TelemetryApiIT {
   void namesAPortInUse() {
     assertThatExceptionOfType(BindException.class)
         .isThrownBy(() -> TelemetryApi.open(ApiTestNode.loopback(api.port()), () -> "", health))
-        .withMessageContaining("--telemetry-port");
+        .withMessageContaining("--telemetry-port or TelemetryPort");
   }
 
   private String get(String path) throws IOException {
