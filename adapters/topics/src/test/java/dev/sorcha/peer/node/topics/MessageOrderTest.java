@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.indexing.IndexLimits;
 import dev.sorcha.peer.node.topics.order.Origin;
@@ -14,9 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order within a stream: epochs, forks, keys and wrong clocks. */
 final class MessageOrderTest {
@@ -50,6 +55,27 @@ final class MessageOrderTest {
     node.arrive("3:1 2:2 2:1 1:2 1:1");
     assertThat(node.delivered()).containsExactly("1:1", "1:2", "2:1", "2:2", "3:1");
     assertThat(node.topics.status().waiting()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  @Tag("system")
+  void waitEndsOnANodeThatFetchesSomethingEveryThirdSecond(int busySecond) throws Exception {
+    node.around = openNetwork(false);
+    node.arrive("1:1 1:3");
+    node.pass(121);
+
+    for (int second = 0; second < 50; second++) {
+      node.around = openNetwork(second % 3 != busySecond);
+      node.pass(1);
+    }
+
+    assertThat(node.delivered()).containsExactly("1:1", "1:3 lacking 1:2-2");
+  }
+
+  private static Neighbourhood openNetwork(boolean isUpToDate) {
+    return new Neighbourhood(
+        false, true, isUpToDate, false, Set.of(), Set.of(IndexedNode.HUB), Set.of());
   }
 
   @Test

@@ -60,6 +60,10 @@ public final class HoleJudge {
   private boolean isDue;
 
   private long needsIndexed;
+
+  /** Whether a review found its timer stopped. Later ones might all fall into such moments, too. */
+  private boolean awaitsUpToDate;
+
   private long rebuiltThrough;
   private long importedThrough;
   private Uptime now;
@@ -110,7 +114,9 @@ public final class HoleJudge {
     around.answering().forEach(key -> answers.put(context.origins().apply(key).id(), true));
     importedThrough = around.hasLink() ? 0 : importedThrough;
     if ((around.hasLink() && !before.hasLink())
-        || (before.awaitsArchive() && !around.awaitsArchive())) {
+        || (before.awaitsArchive() && !around.awaitsArchive())
+        || (awaitsUpToDate && around.isUpToDate())) {
+      awaitsUpToDate = false;
       waiting.planAll();
     }
   }
@@ -206,6 +212,7 @@ public final class HoleJudge {
     if (verdict == Verdict.WAIT && !order.isReady(first)) {
       long pause = Math.min(waitLeft, reviewPauseMillis(wait));
       pause = around.isUpToDate() && timerLeft > 0 ? Math.min(pause, timerLeft) : pause;
+      awaitsUpToDate |= timerFrom != Wait.NO_TIMER && !around.isUpToDate();
       waiting.planReview(wait, now.runningMillis() + pause, timerFrom);
       return false;
     }
