@@ -22,6 +22,8 @@ enum Cause {
   AWAITS_A_LOST_ORIGIN,
   /** A neighbour had pruned it, and got it back with an old backup, behind the node's cursor. */
   RESTORED_BEHIND_THE_CURSOR,
+  /** In a large open network, an archive node read a log while the record awaited its repair. */
+  REPAIRED_BEHIND_THE_CURSOR,
   /** Only the leaf that published it has ever had it, and its hubs refused it five times. */
   DEAD_LETTER,
   REPEATED_AFTER_DESTRUCTION,

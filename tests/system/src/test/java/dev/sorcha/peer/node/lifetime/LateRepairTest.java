@@ -81,6 +81,29 @@ final class LateRepairTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void archiveNodeWaitsForTheRepairUnlessItsOpenNetworkIsLarge(boolean isLarge) {
+    Scenario open = Scenario.small(false, 1);
+    Script.check(
+        isLarge ? open.with(Mode.ABOVE_MESH_LIMIT) : open,
+        script -> {
+          Node hub = script.startArchive();
+          Node origin = script.startArchive();
+          Node reader = script.startArchive();
+          script.stop(reader);
+          Tracked damaged = script.submit(origin, 300).get(5);
+          readWhileDamaged(script, origin, hub, reader, damaged);
+
+          script.importOld(hub, origin, List.of(damaged));
+          script.pass(Duration.ofMinutes(1));
+
+          assertThat(hub.holds(damaged.id())).isTrue();
+          assertThat(reader.holds(damaged.id())).isEqualTo(!isLarge);
+          assertThat(lostAt(reader)).hasSize(isLarge ? 1 : 0);
+        });
+  }
+
   @Test
   void leafGetsItFromItsHub() {
     Transcript transcript =

@@ -133,6 +133,9 @@ final class LossCauses {
     if (isRestoredBehindTheCursor(node, copy)) {
       return Optional.of(Cause.RESTORED_BEHIND_THE_CURSOR);
     }
+    if (isRepairedBehindTheCursor(node, chance)) {
+      return Optional.of(Cause.REPAIRED_BEHIND_THE_CURSOR);
+    }
     // Between members, a clock that changes after their first full exchange comes too late.
     boolean areMembers = !node.isLeaf && !copy.node.isLeaf;
     if (isMisdated(node, copy, areMembers ? chance.from() + Contacts.EXCHANGE_NANOS : now())) {
@@ -163,6 +166,29 @@ final class LossCauses {
         && world.holdings.copies(copy.node, copy.tracked).stream()
             .filter(
                 it -> it.position == copy.position && it.isPruned() && it.endedAt < copy.storedAt)
+            .anyMatch(it -> world.contacts.met(node, copy.node, it.endedAt, copy.storedAt));
+  }
+
+  /**
+   * In a large open network, a node does not ask a log again for a body that it could not serve.
+   * Reconciliation finds the repair only among the holder's newest records. For any other node than
+   * an archive, an older one is {@link Cause#OLDER_THAN_MEMORY} anyway.
+   */
+  private boolean isRepairedBehindTheCursor(Node node, Chance chance) {
+    Copy copy = chance.copy();
+    List<Copy> log = world.holdings.copies(copy.node);
+    long newer =
+        log.stream()
+            .filter(it -> it.position > copy.position && it.storedAt <= chance.from())
+            .mapToLong(it -> it.position)
+            .distinct()
+            .count();
+    return node.isArchive
+        && !world.scenario.isPrivate()
+        && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
+        && newer >= GapCauses.COMPARED * world.scenario.idsOf(copy.node)
+        && world.holdings.copies(copy.node, copy.tracked).stream()
+            .filter(it -> it.position == copy.position && it.isDestroyed())
             .anyMatch(it -> world.contacts.met(node, copy.node, it.endedAt, copy.storedAt));
   }
 

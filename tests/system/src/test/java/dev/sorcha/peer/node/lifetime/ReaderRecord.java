@@ -221,11 +221,12 @@ final class ReaderRecord {
         } else {
           world.transcript.violated(
               Promise.PUBLISHED_IS_DELIVERED,
-              "%s never gets %s; the copies of %s are %s",
+              "%s never gets %s; the copies of %s are %s; these streams wait: %s",
               name,
               message,
               envelope.tracked,
-              world.holdings.copies(envelope.tracked));
+              world.holdings.copies(envelope.tracked),
+              node.running().map(run -> run.topics.status().stalled()).orElse(List.of()));
         }
       }
     }
