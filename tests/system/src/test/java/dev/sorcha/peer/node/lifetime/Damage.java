@@ -150,8 +150,7 @@ final class Damage {
       node.history.markDamagedAt = world.simulation.nanos();
     }
     world.tables.check.onDatabaseDamaged(node, file.endsWith(Tables.FILE));
-    node.history.rollbacks++;
-    node.history.isDatabaseDamaged = true;
+    node.history.onDatabaseDamaged(world.simulation.nanos());
   }
 
   private void apply(Node node, Path file, Kind kind) {

@@ -162,6 +162,10 @@ final class Faults {
     end(run, anyEnd());
   }
 
+  void kill(NodeRun run) {
+    end(run, Fault.KILL);
+  }
+
   /** Cuts the power for a few seconds. */
   void cutPower(NodeRun run) {
     restart(run, Fault.POWER_CUT, () -> {});

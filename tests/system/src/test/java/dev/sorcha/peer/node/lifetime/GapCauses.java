@@ -46,6 +46,8 @@ final class GapCauses {
   /** When each hub last lost the index that knew which topics it had pruned. */
   private final Map<Node, Long> indexLostAt = new HashMap<>();
 
+  private final Map<Node, Long> crashedAt = new HashMap<>();
+
   /** When each leaf reported the warning of each hub. */
   private final Map<Map.Entry<Node, Node>, Long> warnedByYoungerHubs = new HashMap<>();
 
@@ -64,6 +66,7 @@ final class GapCauses {
 
   /** A leaf reports a warning before it saves its cursor, so a crash in between repeats it. */
   void onCrashed(Node node) {
+    crashedAt.put(node, now());
     warnedByYoungerHubs
         .entrySet()
         .removeIf(it ->
@@ -309,6 +312,8 @@ final class GapCauses {
       return Optional.of("the hub is younger");
     }
     long lostAt = indexLostAt.getOrDefault(hub, -1L);
+    // A crash takes a leaf's latest progress, and a hub cannot tell that from a rollback.
+    long provenUntil = crashedAt.getOrDefault(leaf, -1L) > knownUntil ? -1 : knownUntil;
     return find(
             hub,
             "the hub has lost",
@@ -317,7 +322,7 @@ final class GapCauses {
             find(
                 hub,
                 "the hub's new index lacks",
-                it -> lostAt > knownUntil && it.endedAt <= lostAt && it.storedAt >= knownUntil))
+                it -> lostAt > knownUntil && it.endedAt <= lostAt && it.storedAt >= provenUntil))
         .or(() ->
             find(
                 hub,
@@ -394,7 +399,7 @@ final class GapCauses {
         switch (gap.cause()) {
           case PRUNED -> inside.anyMatch(it -> !it.isHeld());
           case DAMAGED -> inside.anyMatch(Copy::isDestroyed);
-          case LOST -> inside.anyMatch(Copy::isDestroyed);
+          case LOST -> inside.anyMatch(Copy::isDestroyed) || isUnknownToAnOldDatabase(gap, node);
           case RESTORED -> beginsBefore(gap, node, node.history.seemedRestoredAt());
           case ABSENT ->
               justified.stream()
@@ -410,6 +415,16 @@ final class GapCauses {
     if (!hasCause) {
       world.transcript.violated(Promise.GAPS_HAVE_A_CAUSE, "%s says that %s", node, gap.describe());
     }
+  }
+
+  /**
+   * A start after a crash skips sequences. Until the log has a later record, only the database
+   * knows that they were never used.
+   */
+  private boolean isUnknownToAnOldDatabase(Gap gap, Node node) {
+    return crashedAt.containsKey(node)
+        && beginsBefore(gap, node, node.history.databaseDamagedAt)
+        && node.history.bySequence.subMap(gap.after(), false, gap.through(), true).isEmpty();
   }
 
   /** Whether a gap begins before all that a node has delivered since a fault, if there was one. */

@@ -348,6 +348,30 @@ final class LeafPositionsTest {
   }
 
   @Test
+  void rebuildIsAPossibleGapForALeafWhoseCrashTookItsLatestProgress() {
+    // With a long retention, a leaf takes its time to write its progress.
+    live(
+        CHAIN.withAges(Duration.ofDays(7)),
+        1,
+        (script, hub, shop) -> {
+          script.publish(hub, 1);
+          script.submit(hub, BEYOND_RETENTION);
+          script.pass(Script.EVICTION);
+          script.restart(shop);
+          script.pass(Duration.ofSeconds(5));
+          script.publish(hub, 1);
+          script.pass(Duration.ofSeconds(5));
+          script.kill(shop);
+          script.pass(Script.EXCHANGE);
+          script.restartWithoutIndex(hub);
+          script.restart(shop);
+          script.pass(Script.EXCHANGE);
+
+          expect(script, shop, 1, "0", "1");
+        });
+  }
+
+  @Test
   void rebuildIsAGapForALeafThatWasRolledBack() {
     live((script, hub, shop) -> {
       script.takeSnapshot(shop);

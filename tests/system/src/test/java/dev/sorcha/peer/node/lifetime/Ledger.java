@@ -84,6 +84,7 @@ final class Ledger {
 
   void submitted(Node node, Tracked tracked) {
     tracked.submissions++;
+    tracked.releasedAt.remove(node);
     tracked.isRefused = false;
     tracked.lastPendingAt = all.size();
     node.history.givenAt.put(tracked.id(), simulation.nanos());
@@ -110,7 +111,10 @@ final class Ledger {
           tracked,
           sequence);
     }
-    tracked.pending.putIfAbsent(node, simulation.nanos());
+    // A resubmission joins the entry in the outbox, whose release may overtake the answer.
+    if (!tracked.releasedAt.contains(node)) {
+      tracked.pending.putIfAbsent(node, simulation.nanos());
+    }
     if (tracked.acceptedAt < 0) {
       tracked.acceptedAt = simulation.nanos();
       if (tracked.submissions == 1) {
@@ -325,6 +329,7 @@ final class Ledger {
   private void released(Node node, Tracked tracked) {
     tracked.lastPendingAt = all.size();
     tracked.pending.remove(node);
+    tracked.releasedAt.add(node);
     transcript.reachedIf(
         isSoleHub(node) && tracked.acknowledgementsTo(node).isEmpty(),
         Situation.SOLE_HUB_MAKES_ROOM_IN_ITS_OUTBOX);

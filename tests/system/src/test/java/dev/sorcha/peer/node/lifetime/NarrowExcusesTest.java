@@ -10,9 +10,11 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.ReplyTo;
+import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -256,6 +258,76 @@ final class NarrowExcusesTest {
           judge.onTold(reader, new Gap(0, 0, Gap.Cause.ABSENT));
           script.connectAll();
         });
+  }
+
+  @Test
+  void releaseMayOvertakeTheAnswerToAResubmission() {
+    assertThat(resubmit(true).broken()).isEmpty();
+  }
+
+  @Test
+  void releaseBeforeAResubmissionDoesNotCountForIt() {
+    assertBreaks(resubmit(false), Promise.OUTBOX_KEEPS, "neither kept nor released");
+  }
+
+  /** Shows the judge the resubmission of a transaction that is in custody. */
+  private static Transcript resubmit(boolean isReleasedMeanwhile) {
+    return sound(
+        SMALL,
+        script -> {
+          Ledger ledger = script.lifetime.world.ledger;
+          Node sender = script.start();
+          script.start();
+          Tracked again = script.submit(sender, 1, Duration.ofSeconds(5)).getFirst();
+          ledger.submitted(sender, again);
+          if (isReleasedMeanwhile) {
+            var release = new Effect.Save(new Change.Release(again.id()));
+            ledger.stepped(sender, new Input.Stopping(), List.of(release));
+          }
+          long sequence = sender.history.lastSequence();
+          ledger.answered(sender, again, new Report.Accepted(again.id(), sequence, true));
+        });
+  }
+
+  @Test
+  void oldDatabaseMayTakeTheSequencesThatACrashSkippedForLost() {
+    Transcript life =
+        sound(
+            SMALL,
+            script -> {
+              World world = script.lifetime.world;
+              Node node = script.start();
+              script.start();
+              script.submit(node, 3);
+              script.kill(node);
+              script.restart(node);
+              script.kill(node);
+              Folders.delete(node.disk.folder.resolve(TransactionStore.QUEUE_FILE + "-wal"));
+              node.history.onDatabaseDamaged(world.simulation.nanos());
+              script.restart(node);
+            });
+
+    assertThat(life.broken()).as(life::toString).isEmpty();
+    assertThat(life.toString()).contains("lost or replaced by an old copy");
+  }
+
+  @Test
+  void damagedDatabaseExcusesNoLostSequenceThatTheLogHas() {
+    Transcript life =
+        sound(
+            SMALL,
+            script -> {
+              World world = script.lifetime.world;
+              Node node = script.start();
+              script.start();
+              script.submit(node, 3);
+              script.kill(node);
+              script.restart(node);
+              node.history.onDatabaseDamaged(world.simulation.nanos());
+              world.gapCauses.onTold(node, new Gap(2, 1_000, Gap.Cause.LOST));
+            });
+
+    assertBreaks(life, Promise.GAPS_HAVE_A_CAUSE, "a says that");
   }
 
   private static Transcript sound(Scenario scenario, Consumer<Script> steps) {

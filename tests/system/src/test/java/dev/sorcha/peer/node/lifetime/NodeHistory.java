@@ -54,6 +54,9 @@ final class NodeHistory {
   /** When a fault last hit the mark without which its folder may be an old copy. */
   long markDamagedAt = -1;
 
+  /** When a fault last hit the database or a mark; negative if none has. */
+  long databaseDamagedAt = -1;
+
   /** Whether a fault has damaged the database or a mark since the last start. */
   boolean isDatabaseDamaged;
 
@@ -105,6 +108,12 @@ final class NodeHistory {
     entry.isRepeat = hasStanding(tracked);
     bySequence.put(sequence, entry);
     entry.earlier = latest.put(tracked.id(), entry);
+  }
+
+  void onDatabaseDamaged(long nanos) {
+    rollbacks++;
+    isDatabaseDamaged = true;
+    databaseDamagedAt = nanos;
   }
 
   /** Forgets the deliveries after a sequence, which the node will use again. */

@@ -159,6 +159,23 @@ record Scenario(
         faults);
   }
 
+  /** The same scenario with another age limit for all transactions. */
+  Scenario withAges(Duration age) {
+    return new Scenario(
+        nodes,
+        archives,
+        isPrivate,
+        hubs,
+        ids,
+        segmentBytes,
+        age,
+        age,
+        maxBytes,
+        meshLimit,
+        modes,
+        faults);
+  }
+
   boolean has(Mode mode) {
     return modes.contains(mode);
   }

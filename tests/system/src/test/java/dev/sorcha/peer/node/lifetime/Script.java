@@ -113,6 +113,10 @@ final class Script {
     node.running().orElseThrow().stop();
   }
 
+  void kill(Node node) {
+    lifetime.faults.kill(node.running().orElseThrow());
+  }
+
   /** Starts a node again, and stops it first if it is running. */
   void restart(Node node) {
     node.running().ifPresent(_ -> stop(node));

@@ -34,6 +34,9 @@ final class Tracked {
   /** The nodes that have accepted it and have not reported custody, with the time of acceptance. */
   final Map<Node, Long> pending = new LinkedHashMap<>();
 
+  /** The nodes that have reported custody since they were last given it. */
+  final Set<Node> releasedAt = new HashSet<>();
+
   /** The number of transactions in the ledger when it was last seen in an outbox. */
   int lastPendingAt;
 
