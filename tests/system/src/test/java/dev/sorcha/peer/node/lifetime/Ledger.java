@@ -186,6 +186,7 @@ final class Ledger {
             if (!peer.history.latest.containsKey(tracked.id())
                 && isCalm.getAsBoolean()
                 && (!origin.isLeaf || origin.rights.mayPublishSince(calmSince, tracked))
+                && !isBehindRefusedMessages(origin, tracked, calmSince)
                 && !isInLongBacklog(peer, origin, readingSince)) {
               transcript.violated(
                   Promise.SPREADS_AT_ONCE,
@@ -197,6 +198,16 @@ final class Ledger {
             }
           });
     }
+  }
+
+  /** Messages that a hub refuses keep their places in the window until their attempts end. */
+  private boolean isBehindRefusedMessages(Node leaf, Tracked tracked, long since) {
+    return leaf.isLeaf
+        && all.subList(0, tracked.number).stream()
+                .filter(it -> it.pending.containsKey(leaf) && !it.deadLetterAt.contains(leaf))
+                .filter(it -> !leaf.rights.mayPublishSince(since, it))
+                .count()
+            >= scenario.maxInFlight();
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -328,6 +330,45 @@ final class NarrowExcusesTest {
             });
 
     assertBreaks(life, Promise.GAPS_HAVE_A_CAUSE, "a says that");
+  }
+
+  @Test
+  void fullWindowOfRefusedMessagesMayDelayOtherTopics() {
+    Transcript life = publishBehindRefusedMessages(5 * SMALL.maxInFlight(), frame -> frame);
+
+    assertThat(life.broken()).as(life::toString).isEmpty();
+  }
+
+  @Test
+  void fewRefusedMessagesExcuseNoDelay() {
+    Transcript life =
+        publishBehindRefusedMessages(
+            SMALL.maxInFlight() - 1,
+            frame ->
+                frame instanceof Frame.Push || frame instanceof Frame.Announce
+                    ? new Frame.Pong(0)
+                    : frame);
+
+    assertBreaks(life, Promise.SPREADS_AT_ONCE, "a lacks");
+  }
+
+  private static Transcript publishBehindRefusedMessages(int count, UnaryOperator<Frame> line) {
+    return withTopics(script -> {
+      World world = script.lifetime.world;
+      Node hub = script.start();
+      Node other = script.start();
+      Node leaf = script.startLeaf(hub);
+      script.connectOnly(hub, other);
+      script.publish(leaf, count);
+      world.leaves.change(
+          leaf, leaf.rights.now().with(LeafRights.Kind.PUBLISH, LeafRights.split("orders")));
+      script.connectAll();
+      world.network.onLinksOfLeaves = line;
+      script.publish(leaf, "orders", 0);
+      script.pass(Duration.ofSeconds(10));
+      world.network.onLinksOfLeaves = frame -> frame;
+      script.pass(Script.EVICTION);
+    });
   }
 
   private static Transcript sound(Scenario scenario, Consumer<Script> steps) {
