@@ -77,7 +77,8 @@ public final class NodeProcess implements AutoCloseable {
     /** The program with the options of the start script, except its start-up cache. */
     static final Program AS_INSTALLED =
         new Program(List.of(), withoutTestLibraries(), PLAIN.mainClass)
-            .with("@" + FLAGS.resolve("common"), "@" + FLAGS.resolve("run"));
+            .with("@" + FLAGS.resolve("common"), "@" + FLAGS.resolve("run"))
+            .with("@" + FLAGS.resolve("compiler"));
 
     /**
      * Returns this program with only its jars, which a start-up cache needs; empty if the node was
