@@ -239,4 +239,33 @@ final class TopicIndexTest {
 
     assertThat(node.delivered()).hasSize(4).startsWith("9:1", "9:2", "9:3");
   }
+
+  @Test
+  void ownEnvelopeOfAnEarlierRunThatIsSubmittedAgainWaitsForItsPredecessors() throws Exception {
+    node.around = IndexedNode.OFFLINE;
+    node.stop();
+    node.wallMillis += Duration.ofMinutes(1).toMillis();
+    node.start();
+
+    submitOwn(9, 1, 3, 2);
+
+    assertThat(node.delivered()).containsExactly("9:1", "9:2", "9:3");
+  }
+
+  @Test
+  void ownEnvelopeOfThisRunDoesNotWaitForALostPredecessor() throws Exception {
+    node.around = IndexedNode.OFFLINE;
+
+    submitOwn(9, 1, 3);
+
+    assertThat(node.delivered()).hasSize(2);
+  }
+
+  private void submitOwn(long epoch, int... numbers) {
+    for (int number : numbers) {
+      byte[] own = node.seal(IndexedNode.SELF, node.header("stock", epoch, number, 0, 0));
+      node.store.save(new Change.Accept(Transaction.owning(own)));
+      node.work();
+    }
+  }
 }

@@ -60,9 +60,7 @@ record EnvelopeIntake(
       }
       long last = tables.entries().last();
       long changes = shared.file().changeCount();
-      // During a rebuild, the rest of the log may still have its predecessors.
-      order.offer(
-          envelope.get(), judge.isLocal(envelope.get()) && row.sequence() > judge.rebuiltThrough());
+      order.offer(envelope.get(), judge.isJustPublished(envelope.get()));
       if (tables.waiting().envelopes() == 0 && row.sequence() > notices.scannedThrough()) {
         saver.onAddedInOrder(tables.entries().last() - last, shared.file().changeCount() - changes);
       }

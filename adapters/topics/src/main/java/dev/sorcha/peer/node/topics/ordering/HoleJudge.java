@@ -50,6 +50,11 @@ public final class HoleJudge {
   private final WaitingRoom room;
   private final ArrayDeque<HoleInquiry.Evidence> evidence = new ArrayDeque<>();
 
+  /** The end of the log, and the time on the wall clock, when the index was opened. */
+  private final long startSequence;
+
+  private final long startMillis;
+
   private Neighbourhood around =
       new Neighbourhood(false, false, false, false, Set.of(), Set.of(), Set.of());
 
@@ -81,6 +86,8 @@ public final class HoleJudge {
     this.order = order;
     this.inquiry = new HoleInquiry(context, waiting, order, onAnswered);
     this.room = new WaitingRoom(context.store(), tables);
+    this.startSequence = context.store().lastSequence();
+    this.startMillis = context.wallClock().millis();
     this.rebuiltThrough = saved.rebuiltThrough();
     this.importedThrough = saved.importedThrough();
     this.now = saved.uptime();
@@ -243,8 +250,19 @@ public final class HoleJudge {
     return around.awaitsArchive() && order.followsEarlierHistory(first);
   }
 
+  /**
+   * Whether this node has just published an envelope, so that nothing older can be on its way.
+   * During a rebuild, the rest of the log may still have its predecessors. After a restore, an
+   * application or an import can bring back those of an earlier run in any order.
+   */
+  public boolean isJustPublished(VerifiedEnvelope envelope) {
+    boolean hasReturned =
+        envelope.sequence() > startSequence && envelope.header().time() < startMillis;
+    return isLocal(envelope) && envelope.sequence() > rebuiltThrough && !hasReturned;
+  }
+
   /** Whether an envelope is this member's, and was submitted on this node. */
-  public boolean isLocal(VerifiedEnvelope envelope) {
+  private boolean isLocal(VerifiedEnvelope envelope) {
     return envelope.row().from().isEmpty() && envelope.stream().origin().equals(context.ownId());
   }
 
