@@ -376,7 +376,7 @@ final class Faults {
     }
     node.disk.flushAll();
     node.missesUntil = world.simulation.nanos();
-    world.ledger.restored(node, saved.entries());
+    world.ledger.restored(node, saved.entries(), saved.nanos());
     world.tables.check.onReturnedToBackup(node, true);
   }
 
@@ -387,7 +387,7 @@ final class Faults {
     node.disk.flushAll();
     node.missesUntil = world.simulation.nanos();
     node.history.truncateAfter(saved.lastSequence());
-    world.ledger.restored(node, saved.entries());
+    world.ledger.restored(node, saved.entries(), saved.nanos());
     world.tables.onRolledBack(node);
     world.applications.stream()
         .filter(it -> it.node == node)

@@ -339,6 +339,7 @@ final class Ledger {
 
   private void released(Node node, Tracked tracked) {
     tracked.lastPendingAt = all.size();
+    tracked.leftOutboxAt = simulation.nanos();
     tracked.pending.remove(node);
     tracked.releasedAt.add(node);
     transcript.reachedIf(
@@ -454,7 +455,8 @@ final class Ledger {
   }
 
   /** A node has gone back to a backup that holds these deliveries. */
-  void restored(Node node, Set<NodeHistory.Entry> saved) {
+  void restored(Node node, Set<NodeHistory.Entry> saved, long savedAt) {
+    node.history.restoredTo = savedAt;
     node.history.rollbacks++;
     node.history.wasRestored = true;
     node.history.restoredAt = simulation.nanos();

@@ -195,6 +195,37 @@ final class NarrowExcusesTest {
   }
 
   @Test
+  void outboxThatOutlastsABacklogMayRepeatATransaction() {
+    assertThat(repeatAfterABacklog(true).broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
+  }
+
+  @Test
+  void outboxThatWasEmptyBeforeABacklogExcusesNoRepeat() {
+    assertBreaks(repeatAfterABacklog(false), Promise.OLD_IS_NEVER_NEW, "and again");
+  }
+
+  /** Older transactions make a node forget the newest one. */
+  private static Transcript repeatAfterABacklog(boolean isReleasedAfterwards) {
+    return sound(
+        FORGETFUL,
+        script -> {
+          Node sender = script.startWithRetention(8);
+          Node reader = script.start();
+          Node remote = script.startWithRetention(8);
+          script.cutOff(remote, script.startWithRetention(8));
+          script.submit(remote, 200, Duration.ofMillis(300));
+          Tracked newest = script.submit(sender, 1, Script.EXCHANGE).getFirst();
+          script.connectAll();
+          script.pass(Script.EVICTION);
+          if (isReleasedAfterwards) {
+            var release = new Effect.Save(new Change.Release(newest.id()));
+            script.lifetime.world.ledger.stepped(sender, new Input.Stopping(), List.of(release));
+          }
+          repeat(script, reader, newest, sender);
+        });
+  }
+
+  @Test
   void hubThatStoredAnEnvelopeWhileFarBehindMayRepeatItAtALeaf() {
     assertThat(repeatAtALeaf(true).broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
   }

@@ -51,6 +51,9 @@ final class NodeHistory {
   /** When it last did; negative if it never has. */
   long restoredAt = -1;
 
+  /** When that backup was made. */
+  long restoredTo = -1;
+
   /** When a fault last hit the mark without which its folder may be an old copy. */
   long markDamagedAt = -1;
 

@@ -201,7 +201,7 @@ final class OutboxCheck {
     Node node = by.run.node;
     tracked.deadLetterAt.remove(node);
     Long acceptedAt = tracked.pending.get(node);
-    if (acceptedAt == null || world.ledger.isSoleHub(node)) {
+    if (acceptedAt == null || world.ledger.isSoleHub(node) || hasForgottenOtherHubs(by)) {
       return;
     }
     long since = acceptedAt - Ledger.ACKNOWLEDGEMENT_DELAY.toNanos();
@@ -231,6 +231,20 @@ final class OutboxCheck {
                   holders.getFirst(),
                   it));
     }
+  }
+
+  /** The member list of a backup lacks those who joined later, until the node meets them again. */
+  private boolean hasForgottenOtherHubs(Heard by) {
+    Node node = by.run.node;
+    return !node.isLeaf
+        && world.nodes.stream().anyMatch(it -> it.isLeaf)
+        && world.nodes.stream()
+            .filter(it -> it != node && !it.isLeaf)
+            .allMatch(it ->
+                node.history.restoredTo < it.history.joinedAt
+                    && it.history.joinedAt < node.history.restoredAt
+                    && it.keys.stream().noneMatch(by.peers::containsKey)
+                    && !world.contacts.met(node, it, node.history.restoredAt, now()));
   }
 
   private static long acknowledgedAt(Node peer, Node node, Tracked tracked) {

@@ -115,6 +115,7 @@ final class RepeatCauses {
     return !earlier.tracked.pending.isEmpty()
         || earlier.tracked.returnedToOutboxAt > earlier.storedAt
         || earlier.tracked.lastPendingAt - earlier.ledgerSize > scenario.ids() / 4
+        || storedBetween(node, earlier.storedAt, earlier.tracked.leftOutboxAt) > scenario.ids() / 4
         || isSince(node.history.givenAt, earlier);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.sorcha.peer.core.boundary.Report;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -53,6 +54,39 @@ final class SoleHubLivesTest {
             script ->
                 assertThatCode(() -> changeKeyAfterRebuild(script)).doesNotThrowAnyException());
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  @Test
+  void hubThatReturnsToABackupFromBeforeTheSecondHubIsASoleHubUntilTheyLink() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> assertThatCode(() -> forgetSecondHub(script)).doesNotThrowAnyException());
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static void forgetSecondHub(Script script) throws Exception {
+    World world = script.lifetime.world;
+    var members =
+        new Members(
+            script.lifetime, () -> world.nodes.size() == 1 ? world.addLeaf() : world.add(false, 1));
+    var operators = new Operators(members);
+    Member office = members.machines.getFirst();
+    Node shop = operators.join(operators.inviteLeaf(office, "shop")).host;
+    script.stop(shop);
+    script.takeSnapshot(office.host);
+    script.pass(Script.EXCHANGE);
+    Node second = operators.join(operators.invite(office, "second", 1)).host;
+    script.stop(second);
+    script.rollBack(office.host);
+
+    List<Tracked> submitted = script.submit(office.host, world.scenario.ids() / 4);
+
+    assertThat(submitted.getFirst().releasedAt).containsExactly(office.host);
+    script.restart(second);
+    script.restart(shop);
+    script.awaitAll(second, submitted);
   }
 
   private static void changeKeyAfterRebuild(Script script) throws Exception {

@@ -40,6 +40,9 @@ final class Tracked {
   /** The number of transactions in the ledger when it was last seen in an outbox. */
   int lastPendingAt;
 
+  /** When an outbox last released it. */
+  long leftOutboxAt = -1;
+
   /** When a fault last put it back into an outbox. */
   long returnedToOutboxAt = -1;
 
