@@ -182,6 +182,18 @@ public final class HubPositions {
         && patternsAt(loss.source()).stream().allMatch(it -> lacksNothingUntil(doubt.until(), it));
   }
 
+  /** Whether a hub is older than one that has stated a doubt, and no read of it counts as later. */
+  public boolean mayYetRefute(PeerId hub, PeerId younger) {
+    Doubt doubt = doubts.get(younger);
+    return doubt != null
+        && beganBefore(doubt.until(), hub)
+        && at(hub).filter(it -> !it.completeAt().isAfter(doubt.until())).isPresent();
+  }
+
+  public boolean isUpToDate(PeerId hub) {
+    return isUpToDate.test(hub);
+  }
+
   private boolean lacksNothingUntil(Instant time, String pattern) {
     return addedAt.apply(pattern).filter(time::isBefore).isPresent()
         || readings.entrySet().stream()

@@ -80,6 +80,14 @@ final class LossDetector {
       plannedFor = OptionalInstant.of(shortfall.since());
       others.forEach(source -> source.planWithCursors(now));
     }
+    // A hub is behind until it has read a new one, so a leaf's first read there refutes no doubt.
+    List<LogSource> olderHubs =
+        others.stream()
+            .filter(it -> state.hubs().mayYetRefute(it.peer(), oldest.get().peer()))
+            .toList();
+    olderHubs.stream()
+        .filter(it -> it.read().isEmpty() && state.hubs().isUpToDate(it.peer()))
+        .forEach(it -> it.plan(now, 0));
     // An earlier release offers its transactions by reconciliation, which also takes time.
     boolean areAllLinked =
         state.cursors().neighbours().map(sources::get).allMatch(it -> it != null && it.isLinked())
@@ -88,8 +96,8 @@ final class LossDetector {
     boolean areAllRead =
         oldest.get().read().isEmpty()
             && others.stream().allMatch(it -> it.isReadSince(shortfall.since()));
-    Duration wait =
-        !areAllRead ? config.stallTimeout() : areAllLinked ? SHORT_WAIT : config.silence();
+    Duration waitAfterReads = areAllLinked && olderHubs.isEmpty() ? SHORT_WAIT : config.silence();
+    Duration wait = areAllRead ? waitAfterReads : config.stallTimeout();
     if (!waitingSince.atLeast(shortfall.since()).plus(wait).isAfter(now)) {
       lookingUp = oldest;
       lookedUp = shortfall.ids().size();

@@ -433,6 +433,35 @@ final class LeafPositionsTest {
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
+  /** The older hub calls itself behind until it has read the new one, which the leaf meets then. */
+  @Test
+  void newHubIsNoGapWhileTheOlderOneReadsIt() {
+    Transcript transcript =
+        Script.runWithTopics(
+            CHAIN,
+            Messaging.Bug.NONE,
+            script -> assertThatCode(() -> addHub(script)).doesNotThrowAnyException());
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  private static void addHub(Script script) throws Exception {
+    World world = script.lifetime.world;
+    var members =
+        new Members(
+            script.lifetime, () -> world.nodes.size() == 1 ? world.addLeaf() : world.add(false, 1));
+    var operators = new Operators(members);
+    Member older = members.machines.getFirst();
+    Node shop = operators.join(operators.inviteLeaf(older, "shop")).host;
+    script.publish(shop, 1);
+    prune(script, older.host);
+    script.submit(older.host, 50);
+
+    operators.join(operators.invite(older, "younger", 1));
+    script.pass(Script.EVICTION);
+
+    assertThat(shop.running().orElseThrow().catchingUp().losses()).isEmpty();
+  }
+
   /** Only a real member list tells a hub that there are others. */
   private static void readCutOffHub(Script script) throws Exception {
     World world = script.lifetime.world;
