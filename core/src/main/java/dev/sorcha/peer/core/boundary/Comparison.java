@@ -79,8 +79,10 @@ public final class Comparison {
    * Finds the hub's {@link Lacks}.
    *
    * @param isFinal whether the leaf has supplied what it can, so that the rest is reported
+   * @param firstStart when the hub first started, which a restore does not change
    */
-  public record FindLacks(List<Target> targets, boolean isFinal) implements Task {
+  public record FindLacks(List<Target> targets, boolean isFinal, OptionalInstant firstStart)
+      implements Task {
     public FindLacks {
       targets = List.copyOf(targets);
     }

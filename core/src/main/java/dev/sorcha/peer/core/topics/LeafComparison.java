@@ -104,7 +104,8 @@ final class LeafComparison {
     }
     return switch (step) {
       case SUMMARISE -> Optional.of(new Comparison.Summarise(nextPageAfter));
-      case CHECK, REPORT -> Optional.of(new Comparison.FindLacks(targets, step == Step.REPORT));
+      case CHECK, REPORT ->
+          Optional.of(new Comparison.FindLacks(targets, step == Step.REPORT, hub.firstStart()));
       case READ_LOGS, FETCH, DONE, FAILED -> Optional.empty();
     };
   }

@@ -55,6 +55,8 @@ public final class LeafComparisons {
     /** How far back the log recognises IDs; empty if it has forgotten none, or cannot tell. */
     Optional<Duration> memoryAge(Instant now);
 
+    OptionalInstant firstStart();
+
     boolean isFetching(TxId id);
 
     boolean isStored(TxId id);

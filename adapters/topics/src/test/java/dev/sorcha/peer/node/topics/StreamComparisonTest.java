@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -103,6 +104,7 @@ final class StreamComparisonTest {
     hub.resultOf(hub.topics.release(IndexedNode.ALL, Optional.empty()));
 
     assertThat(hub.delivered()).containsExactly("1:2 began earlier");
+    assertThat(offered(0)).as("the one question, in case the leaf's clock was slow").isEmpty();
     assertThat(ends("").ends()).isEmpty();
   }
 
@@ -270,7 +272,7 @@ final class StreamComparisonTest {
                     new Comparison.End(topic, 1, Long.MAX_VALUE, 0, Long.MAX_VALUE), 0))
             .toList();
 
-    perform(hub, new Comparison.FindLacks(invented, true));
+    perform(hub, new Comparison.FindLacks(invented, true, OptionalInstant.NONE));
     hub.pass(1);
 
     assertThat(hub.topics.facts().unrecovered())
@@ -314,7 +316,9 @@ final class StreamComparisonTest {
     }
     List<String> offered = new ArrayList<>();
     for (var lack :
-        ((Comparison.Lacks) perform(hub, new Comparison.FindLacks(targets, false))).lacks()) {
+        ((Comparison.Lacks)
+                perform(hub, new Comparison.FindLacks(targets, false, OptionalInstant.NONE)))
+            .lacks()) {
       long after = 0;
       do {
         var offer = (Comparison.Offer) perform(leaf, new Comparison.AskOffer(lack, after, limit));
@@ -323,7 +327,7 @@ final class StreamComparisonTest {
         after = offer.nextAfter();
       } while (after > 0);
     }
-    perform(hub, new Comparison.FindLacks(targets, true));
+    perform(hub, new Comparison.FindLacks(targets, true, OptionalInstant.NONE));
     return offered;
   }
 

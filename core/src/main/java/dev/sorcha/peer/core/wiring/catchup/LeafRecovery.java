@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.history.HistoryState;
@@ -160,6 +161,11 @@ public final class LeafRecovery implements LeafComparisons.Hub {
       gossip.onAnnounce(leaf, List.of(what), wantsCustody, now, out);
     }
     return ids;
+  }
+
+  @Override
+  public OptionalInstant firstStart() {
+    return state.times().firstStartTime();
   }
 
   @Override

@@ -18,6 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lives in which only a shop still has its sales. Each ends with the audit of all promises. */
 @Tag("system")
@@ -57,6 +59,39 @@ final class LeafRecoveryTest {
       assertThat(deliveries(script, hub)).endsWith("1", "2", "3");
       assertThat(script.envelopes()).allMatch(it -> hub.holds(it.id()) && other.holds(it.id()));
     });
+  }
+
+  /** The shop leaves before the comparison, so its next sale begins the stream in a new index. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, -1})
+  void hubThatReturnsToAnEmptyBackupGetsTheSalesBeforeTheNextOne(int shopClockErrorDays) {
+    Transcript life =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node hub = script.start();
+              Node shop = script.startLeaf(hub);
+              script.takeSnapshot(hub);
+              script.pass(Script.EXCHANGE);
+              script.bootWithClock(shop, Duration.ofDays(shopClockErrorDays));
+              script.publish(shop, 2);
+              script.correctClock(shop);
+              script.pass(Script.EXCHANGE);
+              script.lifetime.faults.restore(hub);
+              script.publish(shop, 1);
+              script.awaitAll(hub, List.of(script.envelopes().getLast()));
+              script.stop(shop);
+              script.restartWithoutIndex(hub);
+              script.pass(Script.EXCHANGE);
+              assertThat(hub.holds(script.envelopes().getFirst().id())).isFalse();
+
+              script.restart(shop);
+              script.pass(Script.EVICTION);
+
+              assertThat(script.envelopes()).hasSize(3).allMatch(it -> hub.holds(it.id()));
+            });
+    assertThat(life.broken()).as(life::toString).isEmpty();
   }
 
   @Test

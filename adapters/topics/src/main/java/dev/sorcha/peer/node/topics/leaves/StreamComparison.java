@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.LeafRows;
@@ -14,6 +15,7 @@ import dev.sorcha.peer.node.topics.order.OriginStream;
 import dev.sorcha.peer.node.topics.order.RecoveryRule;
 import dev.sorcha.peer.node.topics.order.StreamKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,9 +71,14 @@ public final class StreamComparison {
 
   private Comparison.Lacks findLacks(Comparison.FindLacks task, Origin origin, LeafRights rights)
       throws StoreException {
-    long firstIdAt =
-        context.store().firstKnown().map(it -> it.receivedAt().toEpochMilli()).orElse(0L);
+    Instant firstId = context.store().firstKnown().map(Delivery::receivedAt).orElse(Instant.EPOCH);
     boolean hasForgottenIds = context.store().oldestRemembered().isPresent();
+    // The log of a hub that has returned to an empty backup begins long after its first start.
+    Instant rememberedSince =
+        task.firstStart()
+            .time()
+            .filter(it -> !hasForgottenIds && it.isBefore(firstId))
+            .orElse(firstId);
     List<Comparison.Lack> lacks = new ArrayList<>();
     for (Comparison.Target target : task.targets()) {
       Comparison.End end = target.end();
@@ -83,7 +90,8 @@ public final class StreamComparison {
         streams.confirmBeginning(key);
       }
       long indexedSince = Math.max(knownSince, streams.forgottenUntil(key) + 1);
-      var memory = new RecoveryRule.Memory(indexedSince, firstIdAt, hasForgottenIds);
+      var memory =
+          new RecoveryRule.Memory(indexedSince, rememberedSince.toEpochMilli(), hasForgottenIds);
       Optional<Comparison.Lack> lack =
           streams.read(key, it -> RecoveryRule.lackOf(it, target, memory));
       lack.ifPresent(lacks::add);

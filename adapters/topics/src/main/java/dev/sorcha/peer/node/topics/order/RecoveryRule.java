@@ -14,15 +14,16 @@ public final class RecoveryRule {
    * How far back a hub knows what it has had, in Unix milliseconds.
    *
    * @param streamsSince its index has recorded all of the leaf's messages that it got since then
-   * @param firstIdAt when it got the oldest ID that its log has
-   * @param hasForgottenIds whether it has had older ones
+   * @param rememberedSince when it got the oldest ID that its log has, or its first start if it has
+   *     forgotten none
+   * @param hasForgottenIds whether it has forgotten any
    */
-  public record Memory(long streamsSince, long firstIdAt, boolean hasForgottenIds) {
+  public record Memory(long streamsSince, long rememberedSince, boolean hasForgottenIds) {
     private static final Memory COMPLETE = new Memory(0, 0, false);
 
     /** It would recognise every envelope that it has got since then. */
     long idsSince() {
-      return hasForgottenIds ? firstIdAt : 0;
+      return hasForgottenIds ? rememberedSince : 0;
     }
   }
 
@@ -82,7 +83,7 @@ public final class RecoveryRule {
         switch (stream.beginning()) {
           case SETTLED -> new Comparison.Lack(end, unwanted, false, 0);
           case LOST -> new Comparison.Lack(end, unwanted, true, memory.streamsSince());
-          case UNCONFIRMED -> new Comparison.Lack(end, unwanted, true, memory.firstIdAt());
+          case UNCONFIRMED -> new Comparison.Lack(end, unwanted, true, memory.rememberedSince());
         });
   }
 

@@ -133,7 +133,7 @@ public final class MessageOrder {
   }
 
   private boolean remembersIdsFrom(long time) throws StoreException {
-    return store.firstKnown().filter(it -> it.receivedAt().toEpochMilli() <= time).isPresent();
+    return store.oldestRemembered().filter(it -> it.receivedAt().toEpochMilli() > time).isEmpty();
   }
 
   /**
