@@ -477,7 +477,7 @@ final class LeafComparisonTest {
   }
 
   private Comparison.Result resultOf(Comparison.Task task, PeerId leaf) {
-    return task instanceof Comparison.FindLacks(var targets, _)
+    return task instanceof Comparison.FindLacks(var targets, _, _)
         ? new Comparison.Lacks(
             leaf,
             targets.stream()
