@@ -9,10 +9,12 @@ import dev.sorcha.peer.node.lifetime.Holdings.Fate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -48,6 +50,9 @@ final class GapCauses {
 
   private final Map<Node, Long> crashedAt = new HashMap<>();
 
+  /** The hubs that crashed before their newest index had saved the end of its rebuild. */
+  private final Set<Node> interruptedRebuilds = new HashSet<>();
+
   /** When each leaf reported the warning of each hub. */
   private final Map<Map.Entry<Node, Node>, Long> warnedByYoungerHubs = new HashMap<>();
 
@@ -62,11 +67,15 @@ final class GapCauses {
 
   void onStartedWithoutIndex(NodeRun run) {
     indexLostAt.put(run.node, now());
+    interruptedRebuilds.remove(run.node);
   }
 
   /** A leaf reports a warning before it saves its cursor, so a crash in between repeats it. */
   void onCrashed(Node node) {
     crashedAt.put(node, now());
+    if (indexLostAt.containsKey(node) && now() - indexLostAt.get(node) < SAVE_DELAY.toNanos()) {
+      interruptedRebuilds.add(node);
+    }
     warnedByYoungerHubs
         .entrySet()
         .removeIf(it ->
@@ -323,6 +332,15 @@ final class GapCauses {
                 hub,
                 "the hub's new index lacks",
                 it -> lostAt > knownUntil && it.endedAt <= lostAt && it.storedAt >= provenUntil))
+        .or(() ->
+            find(
+                hub,
+                "the hub has crashed during a rebuild, and has pruned",
+                it ->
+                    lostAt > knownUntil
+                        && interruptedRebuilds.contains(hub)
+                        && it.isPruned()
+                        && it.endedAt >= lostAt))
         .or(() ->
             find(
                 hub,

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -256,6 +257,44 @@ final class NarrowExcusesTest {
           script.pass(Script.EXCHANGE);
           script.publish(sender, 200);
           repeat(script, leaf, script.envelopes().getFirst(), hub);
+        });
+  }
+
+  @Test
+  void hubThatPrunesAndCrashesDuringARebuildMayWarnItsLeaf() {
+    assertThat(warnAfterARebuild(true).broken()).isEmpty();
+  }
+
+  @Test
+  void hubThatCompletesARebuildHasNoCauseToWarnItsLeaf() {
+    assertBreaks(warnAfterARebuild(false), Promise.GAPS_HAVE_A_CAUSE, "c reports");
+  }
+
+  /** The hub prunes only what its leaf has read. */
+  private static Transcript warnAfterARebuild(boolean crashes) {
+    return Script.runWithTopics(
+        SMALL,
+        Messaging.Bug.NONE,
+        script -> {
+          World world = script.lifetime.world;
+          Node hub = script.start();
+          Node other = script.start();
+          Node leaf = script.startLeaf(hub);
+          // These fill the hub's space, so that the later ones displace the first at once.
+          IntStream.range(0, 40).forEach(_ -> script.publish(other, "orders", 30_000));
+          script.pass(Script.EVICTION);
+          script.stop(hub);
+          IntStream.range(0, 5).forEach(_ -> script.publish(other, "orders", 30_000));
+          world.messaging.loseIndex(hub);
+          script.restart(hub);
+          if (crashes) {
+            script.kill(hub);
+            script.restart(hub);
+          }
+          world.gapCauses.stepped(
+              leaf.running().orElseThrow(),
+              new Input.Stopping(),
+              List.of(new Effect.Publish(new NodeEvent.TransactionsLost(hub.id, 0, false))));
         });
   }
 
