@@ -197,7 +197,7 @@ final class GapCauses {
 
   /** Whether a node lacks a transaction that it is owed, and cannot have this copy of it. */
   private boolean isOutOfReach(Node node, Copy copy) {
-    if (!concerns(copy, node) || !lacks(node, copy.tracked) || predates(copy, node)) {
+    if (!concerns(copy, node) || !lacks(node, copy.tracked) || isKnownToPredate(copy, node)) {
       return false;
     }
     return copy.isHeld()
@@ -234,6 +234,14 @@ final class GapCauses {
    */
   private static boolean predates(Copy copy, Node node) {
     return copy.storedAt + clockErrors(Stream.of(node, copy.node)) < node.history.joinedAt;
+  }
+
+  /** Damage can take the date of a record, so that only the next intact one tells its age. */
+  private boolean isKnownToPredate(Copy copy, Node node) {
+    return copy.isDestroyed()
+        ? world.holdings.copies(copy.node).stream()
+            .anyMatch(it -> it.position > copy.position && !it.isDestroyed() && predates(it, node))
+        : predates(copy, node);
   }
 
   /** The most by which the clocks of these nodes together can misdate an event, in nanoseconds. */

@@ -299,6 +299,34 @@ final class NarrowExcusesTest {
   }
 
   @Test
+  void destroyedRecordMayTakeItsDateFromOneAfterANewcomersStart() {
+    assertThat(reportEarlierDamage(false).broken()).isEmpty();
+  }
+
+  @Test
+  void destroyedRecordBeforeAnIntactOneIsNoLossToANewcomer() {
+    assertBreaks(reportEarlierDamage(true), Promise.GAPS_HAVE_A_CAUSE, "b reports");
+  }
+
+  private static Transcript reportEarlierDamage(boolean isFollowedByAnIntactRecord) {
+    return sound(
+        SMALL,
+        script -> {
+          Node log = script.start();
+          List<Tracked> earlier = script.submit(log, isFollowedByAnIntactRecord ? 2 : 1);
+          script.stop(log);
+          script.damage(log, earlier.getFirst());
+          script.pass(Script.EXCHANGE);
+          Node newcomer = script.start();
+          script.lifetime.world.gapCauses.stepped(
+              newcomer.running().orElseThrow(),
+              new Input.Stopping(),
+              List.of(new Effect.Publish(new NodeEvent.TransactionsLost(log.id, 1, false))));
+          script.restart(log);
+        });
+  }
+
+  @Test
   void announcementThatNobodyServedIsAGap() {
     assertThat(reportMissed(true).broken()).isEmpty();
   }
