@@ -61,4 +61,13 @@ public record LogMemory(
   public LogMemory withDisplaced(long count) {
     return new LogMemory(end, recentFrom, horizon, forgottenThrough, capacity, count);
   }
+
+  /** The number of IDs that the log may forget during a read. */
+  public long reserve() {
+    return reserveOf(capacity);
+  }
+
+  public static long reserveOf(long capacity) {
+    return capacity / 10;
+  }
 }

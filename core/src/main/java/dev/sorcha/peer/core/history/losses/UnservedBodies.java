@@ -131,7 +131,7 @@ public final class UnservedBodies {
     long recognisedFrom =
         memory.forgottenThrough() == 0 && memory.horizon().isEmpty()
             ? 0
-            : memory.forgottenThrough() + memory.capacity() / 10;
+            : memory.forgottenThrough() + memory.reserve();
     if (pages.removeIf(
         it ->
             listedBefore.isAfter(it.listedAt())

@@ -327,7 +327,10 @@ public final class LogReader implements NeighbourLogs {
 
   public void onPage(PeerId from, Frame.History.Page page, Instant now, Effects out) {
     LogRead read = readOf(from).orElse(null);
-    if (read == null || !read.awaits(page) || !state.hubs().accepts(from, page)) {
+    if (read == null
+        || !read.awaits(page)
+        || !state.hubs().accepts(from, page)
+        || source(from).restartIfOutdated(now)) {
       return;
     }
     if (page.details().isPresent()) {
@@ -543,7 +546,7 @@ public final class LogReader implements NeighbourLogs {
     turn.ifPresent(source -> advance(source, !isOver && !priority.holdsBack(source), now, out));
     if (waiting.isPresent()
         && turn.flatMap(LogSource::read).filter(read -> !read.mayYield()).isEmpty()) {
-      turn.flatMap(LogSource::read).ifPresent(LogRead::shrink);
+      turn.ifPresent(LogSource::onYielded);
       turn = waiting;
       turnSince = OptionalInstant.of(now);
       sources.putLast(waiting.get().peer(), waiting.get());

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -88,6 +90,9 @@ final class LogSource {
   private OptionalInstant savePauseEnd = OptionalInstant.NONE;
   private OptionalInstant cursorsAskedAt = OptionalInstant.NONE;
   private LogPosition acknowledged = LogPosition.NONE;
+
+  /** The end of this node's log when the turn passed on, until the next request. */
+  private OptionalLong endAtYield = OptionalLong.empty();
 
   LogSource(
       PeerId peer,
@@ -262,8 +267,31 @@ final class LogSource {
     current.fetch(now, out);
     if (mayAsk && current.mayAsk()) {
       boolean areCursorsDue = !cursorsAskedAt.isAfter(now.minus(config.cursorExchangeInterval()));
+      endAtYield = OptionalLong.empty();
       current.ask(query(areCursorsDue && relation != Relation.TRANSIENT, now), now, out);
     }
+  }
+
+  /** Another log is read now, although a page of this one may be on its way. */
+  void onYielded() {
+    read().ifPresent(LogRead::shrink);
+    endAtYield = OptionalLong.of(state.memory().end());
+  }
+
+  /**
+   * Begins the read again if other reads have used up the reserve of its request. The page may then
+   * list what this node has had and forgotten. Returns whether they have.
+   */
+  boolean restartIfOutdated(Instant now) {
+    LogMemory memory = state.memory();
+    boolean isOutdated =
+        endAtYield.isPresent()
+            && memory.horizon().isPresent()
+            && memory.end() - endAtYield.getAsLong() > memory.reserve();
+    if (isOutdated) {
+      restartRead(now);
+    }
+    return isOutdated;
   }
 
   Frame.History.Ask position(Instant now) {

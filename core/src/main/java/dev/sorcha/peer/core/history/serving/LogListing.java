@@ -246,7 +246,7 @@ public final class LogListing {
    */
   public LogMemory memory(long capacity) {
     long count = log.countAfter(log.forgottenThrough());
-    long remembered = Math.min(count, capacity - capacity / 10);
+    long remembered = Math.min(count, capacity - LogMemory.reserveOf(capacity));
     if (log.forgottenThrough() == 0 && remembered == count) {
       return new LogMemory(log.last(), 0, Optional.empty(), 0, capacity, 0);
     }

@@ -360,6 +360,24 @@ final class LogReaderTest {
     assertThat(sent(Frame.History.Get.class)).isEqualTo(2);
   }
 
+  /** The log remembers 1,000 IDs, and a request leaves a tenth of them as a reserve. */
+  @ParameterizedTest
+  @ValueSource(longs = {100, 101})
+  void pageIsRequestedAgainIfAnotherReadHasUsedUpTheReserveMeanwhile(long growth) {
+    var horizon = Optional.of(new LogMemory.Horizon(START, START, START));
+    measure(new LogMemory(1_000, 500, horizon, 0, 1_000, 0));
+    link(OTHER);
+    link(HUB);
+    page(HUB, List.of(), List.of());
+    measure(new LogMemory(1_000 + growth, 500 + growth, horizon, growth, 1_000, 0));
+
+    page(OTHER, List.of(has(BODY)), List.of());
+    endBatch();
+
+    assertThat(sent(Frame.History.Get.class)).isEqualTo(growth > 100 ? 0 : 1);
+    assertThat(sent(Frame.History.Ask.class)).isEqualTo(growth > 100 ? 3 : 2);
+  }
+
   @Test
   void prunedTransactionIsACertainLoss() {
     link(HUB);
