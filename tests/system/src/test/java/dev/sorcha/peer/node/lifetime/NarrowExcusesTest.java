@@ -196,6 +196,31 @@ final class NarrowExcusesTest {
   }
 
   @Test
+  void nodeThatHasJustJoinedIsFarBehindEvenIfTheReaderCatchesUpAfterIt() {
+    Transcript life =
+        sound(
+            FORGETFUL,
+            script -> {
+              Node sender = script.startWithRetention(8);
+              Node reader = script.start();
+              script.startWithRetention(8);
+              Tracked forgotten = script.submit(sender, 1, Script.EXCHANGE).getFirst();
+              script.stop(reader);
+              script.pass(Script.EVICTION);
+              script.submit(sender, 200, Duration.ofMillis(300));
+              World world = script.lifetime.world;
+              Node newcomer = world.add(false, 8);
+              world.start(newcomer);
+              script.pass(Duration.ofSeconds(3));
+              world.start(reader);
+              script.pass(Duration.ofSeconds(3));
+              repeat(script, reader, forgotten, newcomer);
+            });
+
+    assertThat(life.broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
+  }
+
+  @Test
   void outboxThatOutlastsABacklogMayRepeatATransaction() {
     assertThat(repeatAfterABacklog(true).broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
   }
@@ -324,6 +349,44 @@ final class NarrowExcusesTest {
               List.of(new Effect.Publish(new NodeEvent.TransactionsLost(log.id, 1, false))));
           script.restart(log);
         });
+  }
+
+  @Test
+  void damageFurtherOnDoesNotMakeNewsOfAGapThatARebuildRestates() {
+    Transcript life =
+        Script.runWithTopics(
+            SMALL,
+            Messaging.Bug.NONE,
+            script -> {
+              World world = script.lifetime.world;
+              Node node = script.start();
+              Tracked plain = script.submit(node, 1).getFirst();
+              script.publish(node, "orders", 0);
+              script.stop(node);
+              script.damage(node, plain);
+              world.messaging.loseIndex(node);
+              script.restart(node);
+              script.pass(Script.EVICTION);
+              script.publish(node, "orders", 0);
+              script.pass(Script.EXCHANGE);
+
+              // These have no reader yet when the second is destroyed.
+              for (String topic : List.of("orders", "stock", "returns")) {
+                int count = node.history.bySequence.size();
+                world.messaging.publish(node.running().orElseThrow(), topic, 0);
+                world.simulation.runUntil(
+                    () -> node.history.bySequence.size() > count, Script.EXCHANGE);
+              }
+              script.kill(node);
+              script.damage(node, script.envelopes().reversed().get(1));
+              world.messaging.loseIndex(node);
+              script.restart(node);
+              script.pass(Script.EVICTION);
+              // The audit needs a second member that takes the transactions into custody.
+              script.start();
+            });
+
+    assertThat(life.broken()).as(life::toString).doesNotContainKey(Promise.GAPS_ARE_REPORTED);
   }
 
   @Test

@@ -157,7 +157,7 @@ final class ReaderRecord {
             position,
             slot.envelope.get());
       }
-      if (slot.restates.filter(this::isOldNews).isEmpty()) {
+      if (slot.restates.filter(cause -> isOldNews(cause, scannedAfter(slot))).isEmpty()) {
         untold.add(slot);
       }
     }
@@ -166,16 +166,29 @@ final class ReaderRecord {
   /**
    * A rebuild need not tell a reader of a gap again, or of losses among what it has received. An
    * envelope that the node has stored again is no loss, even while it waits for a position.
+   *
+   * @param scanned a loss further on in the log gets a notice of its own
    */
-  private boolean isOldNews(Gap.Cause cause) {
+  private boolean isOldNews(Gap.Cause cause, long scanned) {
     if (!cause.isCertain()) {
       return toldAt >= 0;
     }
     return owed()
         .filter(it -> node.history.hasStanding(it.tracked) && isSelectedAndLost(it))
         .filter(it -> !index.hasStanding(it) && !world.holdings.holds(node, it.tracked))
+        .filter(it -> world.holdings.copies(node, it.tracked).getFirst().position <= scanned)
         .filter(it -> cause != Gap.Cause.PRUNED || !isOnlyDamaged(it))
         .allMatch(it -> hasAll(it) || excuseForLacking(it).isPresent());
+  }
+
+  /** The place in the log of the first envelope that follows a notice. */
+  private long scannedAfter(IndexRecord.Slot notice) {
+    return index.slots.tailMap(notice.last, false).values().stream()
+        .flatMap(it -> it.envelope.stream())
+        .flatMap(it -> world.holdings.copies(node, it.tracked).reversed().stream())
+        .mapToLong(it -> it.position)
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
   }
 
   /** The scan has yet to repair such an envelope, or to give it a notice of its own. */

@@ -143,6 +143,7 @@ final class RepeatCauses {
     NodeHistory.Entry own = node.history.latest.get(elsewhere.tracked.id());
     return own == null
         || !node.history.hasStanding(elsewhere.tracked)
+        || (node.history.joinedAt > since && elsewhere.tracked.acceptedAt < node.history.joinedAt)
         || own.storedAt > Math.max(since, elsewhere.storedAt + SPREAD_TIME.toNanos());
   }
 
