@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.function.Predicate;
 
 /** Records when two nodes could exchange their logs: both were healthy, and their link was free. */
 final class Contacts {
@@ -60,6 +61,29 @@ final class Contacts {
   /** Whether two nodes had any contact between two times. */
   boolean met(Node one, Node other, long from, long until) {
     return between(one, other).stream().anyMatch(it -> it.until() > from && it.from() < until);
+  }
+
+  /**
+   * Whether a member is gone, a node has returned to a backup from before its admission, and no
+   * other remaining node had any contact in between.
+   */
+  boolean isForgottenMember(Node member) {
+    long joinedAt = member.history.joinedAt;
+    Predicate<Node> hasForgotten =
+        it -> it.history.restoredTo < joinedAt && joinedAt < it.history.restoredAt;
+    long until =
+        world.everyNode.stream()
+            .filter(hasForgotten)
+            .mapToLong(it -> it.history.restoredAt)
+            .max()
+            .orElse(-1);
+    return member.member.isPresent()
+        && !world.nodes.contains(member)
+        && until >= 0
+        && world.nodes.stream()
+            .filter(hasForgotten.negate())
+            .noneMatch(
+                it -> world.everyNode.stream().anyMatch(other -> met(it, other, joinedAt, until)));
   }
 
   /** The beginning of the first full exchange between two times. */

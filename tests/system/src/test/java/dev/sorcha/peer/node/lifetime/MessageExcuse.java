@@ -17,6 +17,9 @@ enum MessageExcuse {
   AWAITS_A_LOST_ORIGIN,
   /** It waits for an earlier one, and the neighbour that had passed both has lost that index. */
   AWAITS_A_WITNESS,
+  /** Its origin is gone, and a restore has taken the last record of its admission. */
+  ADMISSION_LOST,
+
   /** The envelope was older than anything that the node asks its neighbours for. */
   TOO_OLD_TO_ASK_FOR,
   /** Only a leaf had the envelope, and it had lost the right to publish it. */

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Caller;
@@ -387,6 +388,38 @@ final class NarrowExcusesTest {
             });
 
     assertThat(life.broken()).as(life::toString).doesNotContainKey(Promise.GAPS_ARE_REPORTED);
+  }
+
+  @Test
+  void lostMemberThatOnlyARestoredAuthorityKnewIsAStranger() {
+    Transcript life =
+        Script.runWithTopics(
+            SMALL,
+            Messaging.Bug.NONE,
+            script -> assertThatCode(() -> forgetAMember(script)).doesNotThrowAnyException());
+
+    assertThat(life.broken()).as(life::toString).isEmpty();
+  }
+
+  private static void forgetAMember(Script script) throws Exception {
+    World world = script.lifetime.world;
+    var members = new Members(script.lifetime, () -> world.add(false, 1));
+    var operators = new Operators(members);
+    Member authority = members.machines.getFirst();
+    script.takeSnapshot(authority.host);
+    script.pass(Script.EXCHANGE);
+    Node lost = operators.join(operators.invite(authority, "lost", 1)).host;
+    script.publish(lost, 1);
+    script.pass(Script.EXCHANGE);
+    script.lifetime.faults.loseForGood(lost);
+    script.rollBack(authority.host);
+
+    script.importOld(authority.host, lost, script.envelopes());
+    Node newcomer = operators.join(operators.invite(authority, "new", 1)).host;
+    script.awaitAll(newcomer, script.envelopes());
+    script.pass(Script.EXCHANGE);
+
+    assertThat(world.messaging.readersOf(newcomer)).allMatch(it -> it.deliveries.isEmpty());
   }
 
   @Test

@@ -271,6 +271,9 @@ final class ReaderRecord {
           ? Optional.empty()
           : index.holes.lossHere(envelope).or(() -> Optional.of(MessageExcuse.NEVER_STORED_HERE));
     }
+    if (world.contacts.isForgottenMember(envelope.origin())) {
+      return Optional.of(MessageExcuse.ADMISSION_LOST);
+    }
     if (index.holes.awaitsALostOrigin(envelope) && !index.hasStanding(envelope)) {
       return Optional.of(MessageExcuse.AWAITS_A_LOST_ORIGIN);
     }
