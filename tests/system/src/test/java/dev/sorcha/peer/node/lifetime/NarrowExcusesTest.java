@@ -423,6 +423,43 @@ final class NarrowExcusesTest {
   }
 
   @Test
+  void subscriberThatWasToldOfDamageMayPassTheRepairInANewIndex() {
+    Transcript life =
+        Script.runWithTopics(
+            SMALL,
+            Messaging.Bug.NONE,
+            script -> {
+              World world = script.lifetime.world;
+              Node node = script.start();
+              Node other = script.start();
+              // These have no reader yet when the first is destroyed.
+              for (int i = 0; i < 2; i++) {
+                world.messaging.publish(node.running().orElseThrow(), "orders", 0);
+                int count = i;
+                world.simulation.runUntil(
+                    () -> other.history.bySequence.size() > count, Script.EXCHANGE);
+              }
+              script.stop(node);
+              script.stop(other);
+              script.damage(node, script.envelopes().getFirst());
+              script.restart(node);
+              script.pass(Script.EVICTION);
+              script.publish(node, "orders", 0);
+              script.pass(Script.EXCHANGE);
+              world.start(other);
+              world.simulation.runUntil(
+                  () -> node.holds(script.envelopes().getFirst().id()), Script.EVICTION);
+              script.kill(node);
+              world.messaging.loseIndex(node);
+              script.restart(node);
+              script.pass(Script.EVICTION);
+              script.publish(node, "orders", 0);
+            });
+
+    assertThat(life.broken()).as(life::toString).isEmpty();
+  }
+
+  @Test
   void announcementThatNobodyServedIsAGap() {
     assertThat(reportMissed(true).broken()).isEmpty();
   }

@@ -157,7 +157,8 @@ final class ReaderRecord {
             position,
             slot.envelope.get());
       }
-      if (slot.restates.filter(cause -> isOldNews(cause, scannedAfter(slot))).isEmpty()) {
+      if (slot.restates.filter(cause -> isOldNews(cause, scannedAfter(slot))).isEmpty()
+          && !wasToldAtAnEarlierPosition(slot)) {
         untold.add(slot);
       }
     }
@@ -179,6 +180,13 @@ final class ReaderRecord {
         .filter(it -> world.holdings.copies(node, it.tracked).getFirst().position <= scanned)
         .filter(it -> cause != Gap.Cause.PRUNED || !isOnlyDamaged(it))
         .allMatch(it -> hasAll(it) || excuseForLacking(it).isPresent());
+  }
+
+  /** A new index gives a repaired envelope its first place, which a subscriber may have passed. */
+  private boolean wasToldAtAnEarlierPosition(IndexRecord.Slot slot) {
+    return slot.envelope.isPresent()
+        && index.slots.headMap(slot.last, false).values().stream()
+            .anyMatch(it -> it.envelope.equals(slot.envelope) && isInAGap(it));
   }
 
   /** The place in the log of the first envelope that follows a notice. */
