@@ -159,7 +159,8 @@ public final class PeerChecks {
     // Half of the timeout, because jitter makes the next check early as often as late.
     boolean apart =
         row.failures == 0 || !now.isBefore(row.failedAt.plus(config.peerTimeout().dividedBy(2)));
-    if (apart && !now.isBefore(row.excusedUntil)) {
+    boolean isExcused = now.isBefore(row.excusedUntil);
+    if (apart && !isExcused) {
       row.countFailure(now);
       out.publish(new NodeEvent.CheckFailed(peer, row.failures, failure));
     }
@@ -170,7 +171,7 @@ public final class PeerChecks {
     retryAfter(row, Jitter.around(untilDial, random), now, out);
     // The peer may have returned without an address during the check of its old one.
     Optional<PeerAddress> at = row.address().filter(said -> row.reachedAt.isEmpty());
-    if (failure.kind() == Failure.Kind.IDENTITY && at.isPresent()) {
+    if (failure.kind() == Failure.Kind.IDENTITY && at.isPresent() && !isExcused) {
       // Another key answers at this address, so the claim about the peer was false.
       leave(row, "another key answers at " + at.get(), now, out);
     } else if (row.failures > config.failureThreshold()

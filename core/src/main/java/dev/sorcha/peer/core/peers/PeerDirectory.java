@@ -535,17 +535,14 @@ public final class PeerDirectory {
   }
 
   /**
-   * Forgets a removed key. Its successor inherits a verified address, so that custody waits for the
-   * member as for any peer that restarts. A leaf also keeps an unverified one, because no hub dials
-   * it, and it may have no other hub to ask.
+   * Forgets a removed key. Its successor inherits the address, so that custody waits for the member
+   * as for any peer that restarts. A leaf trusts even an unverified one, because no hub dials it,
+   * and it may have no other hub to ask.
    */
   public void onRemoved(PeerId peer, Optional<PeerId> presentKey, Instant now, Effects out) {
-    Optional<PeerInfo> known =
-        table
-            .find(peer)
-            .filter(row -> row.reachedAt.isPresent() || config.isLeaf())
-            .map(row -> row.info)
-            .filter(PeerInfo::hasAddress);
+    Optional<PeerInfo> known = table.find(peer).map(row -> row.info).filter(PeerInfo::hasAddress);
+    boolean isTrusted =
+        config.isLeaf() || table.find(peer).filter(row -> row.reachedAt.isPresent()).isPresent();
     remove(peer, out);
     Optional<PeerId> successor = presentKey.filter(key -> table.find(key).isEmpty());
     if (known.isPresent() && successor.isPresent()) {
@@ -560,7 +557,14 @@ public final class PeerDirectory {
               old.path());
       table
           .met(info, AddressRules.tellerOf(old.host(), old.address()), now, checks.nextCheck(now))
-          .ifPresent(row -> checks.onReached(row, now, out));
+          .ifPresent(row -> {
+            if (isTrusted) {
+              checks.onReached(row, now, out);
+            } else {
+              // The old key answers there until the member restarts.
+              row.excusedUntil = now.plus(config.peerTimeout());
+            }
+          });
     }
   }
 

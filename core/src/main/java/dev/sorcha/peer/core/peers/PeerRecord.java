@@ -65,7 +65,10 @@ final class PeerRecord {
   /** Whether the last failure was silence, as in a partition. */
   boolean silent;
 
-  /** Failures before this time do not count, because other peers reach the peer. */
+  /**
+   * Failures before this time do not count, because other peers reach the peer or it is changing
+   * its key.
+   */
   Instant excusedUntil = Instant.MIN;
 
   /** Earliest time of the next dial for a link. */

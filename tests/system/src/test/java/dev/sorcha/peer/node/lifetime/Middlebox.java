@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -34,6 +35,11 @@ final class Middlebox {
     if (rejectsHttp2) {
       world.transcript.note("HTTP/2 is rejected in front of node number %d", siteIndex);
     }
+  }
+
+  /** For a scripted life, in which the site is the second node. */
+  static Middlebox rejectingHttp2(World world) {
+    return new Middlebox(world, Collections.min(REJECTING));
   }
 
   boolean rejectsHttp2(Node one, Node other) {
