@@ -78,13 +78,9 @@ public final class Folders {
   /** Runs a task in a new folder, which is in memory if possible, and deletes that. */
   static <T> T inTemporary(Function<Path, T> task) {
     // The simulation decides what a power cut takes, so real fsyncs would only cost time.
-    Path memory = Path.of("/dev/shm");
     Path root;
     try {
-      root =
-          Files.isWritable(memory) && Files.getFileStore(memory).getUsableSpace() > 1L << 30
-              ? Files.createTempDirectory(memory, "lifetime")
-              : Files.createTempDirectory("lifetime");
+      root = createInMemory("lifetime");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
