@@ -459,6 +459,29 @@ final class NarrowExcusesTest {
     assertThat(life.broken()).as(life::toString).isEmpty();
   }
 
+  /** A gap also covers the messages in its range that are pruned before the reader resumes. */
+  @Test
+  void readerStaysToldOfAGapWhenItsNodeLosesTheDatabase() {
+    Script.runWithTopics(
+        SMALL,
+        Messaging.Bug.NONE,
+        script -> {
+          World world = script.lifetime.world;
+          Node node = script.start();
+          IntStream.range(0, 40).forEach(_ -> script.publish(node, "orders", 30_000));
+          var reader = new ReaderRecord(world, node, ReaderFilter.ALL, "a slow reader");
+          script.start();
+          script.pass(Script.EXCHANGE);
+          reader.onGap(new Gap(0, 40, Gap.Cause.PRUNED));
+          script.submit(node, 150);
+          script.skip(Duration.ofDays(1));
+
+          reader.rollBack();
+
+          assertThat(reader.isComplete()).isTrue();
+        });
+  }
+
   @Test
   void announcementThatNobodyServedIsAGap() {
     assertThat(reportMissed(true).broken()).isEmpty();

@@ -27,6 +27,10 @@ final class ReaderRecord {
   final Map<Messaging.Sent, MessageExcuse> irregular = new HashMap<>();
 
   final Set<Gap> gaps = new HashSet<>();
+
+  /** The envelopes in those gaps, also from before a rollback. */
+  private final Set<SignedEnvelope> inGaps = new HashSet<>();
+
   private long toldAt = -1;
   private long passed;
 
@@ -80,6 +84,7 @@ final class ReaderRecord {
     }
     world.transcript.note("%s is told of %s", name, gap);
     toldAt = world.simulation.nanos();
+    slotsBetween(gap.after(), gap.through()).forEach(it -> it.envelope.ifPresent(inGaps::add));
     boolean hasCause =
         slotsBetween(gap.after(), gap.through())
             .anyMatch(slot ->
@@ -290,6 +295,7 @@ final class ReaderRecord {
     }
     boolean isTold =
         world.holdings.copies(node, tracked).stream().anyMatch(it -> it.endedAt <= toldAt)
+            || inGaps.contains(envelope)
             || index.slotOf(envelope).filter(this::isInAGap).isPresent();
     return index.holes.lossHere(envelope).filter(_ -> isTold);
   }
