@@ -73,7 +73,7 @@ final class LossCauses {
             first.isPruned()
                 && first.position < copy.position
                 && first.endedAt <= copy.storedAt
-                && copy.storedAt < first.forgottenAt);
+                && copy.storedAt <= first.forgottenAt);
   }
 
   private Stream<Chance> chances(Node node, Tracked tracked) {

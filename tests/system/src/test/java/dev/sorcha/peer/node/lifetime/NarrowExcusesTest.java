@@ -483,6 +483,32 @@ final class NarrowExcusesTest {
   }
 
   @Test
+  void bytesHaveReturnedEvenIfTheSameImportDisplacesTheirId() {
+    sound(
+        FORGETFUL,
+        script -> {
+          World world = script.lifetime.world;
+          Node source = script.startWithRetention(8);
+          Node node = script.start();
+          List<Tracked> all = script.submit(source, 200, Duration.ofMillis(300));
+          script.pass(Script.EXCHANGE);
+          Holdings.Copy oldest =
+              world.holdings.copies(node).stream()
+                  .filter(it -> it.forgottenAt == Holdings.NEVER)
+                  .findFirst()
+                  .orElseThrow();
+
+          script.importOld(node, source, all.subList(0, oldest.tracked.number + 1));
+          script.pass(Script.EXCHANGE);
+
+          Holdings.Copy returned = world.holdings.copies(node, oldest.tracked).getLast();
+          assertThat(returned.storedAt).isEqualTo(oldest.forgottenAt);
+          assertThat(node.history.bySequence).doesNotContainKey(returned.position);
+          assertThat(world.lossCauses.hasReturned(returned)).isTrue();
+        });
+  }
+
+  @Test
   void announcementThatNobodyServedIsAGap() {
     assertThat(reportMissed(true).broken()).isEmpty();
   }
