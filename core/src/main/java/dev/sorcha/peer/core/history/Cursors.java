@@ -251,7 +251,7 @@ public final class Cursors {
     // a cursor learns the join position, which matters if the cursor may lie before it.
     boolean mustRead =
         (config.wantsFullHistory() || lacksWantedHistory())
-            ? before.filter(it -> it.position().position() >= joinPosition).isEmpty()
+            ? before.filter(this::hasPassedTheJoin).isEmpty()
             : before.isEmpty() && state.times().firstStartTime().isAfter(offered.asOf());
     if (mustRead || state.searches().hasLoss()) {
       vouch(log, offered);
@@ -268,6 +268,15 @@ public final class Cursors {
         log,
         new Cursor(offered.position(), joinPosition, 0, ownPosition, offered.asOf(), isDirect));
     return true;
+  }
+
+  /**
+   * A log whose clock was set back dates the join too early. So a node reads it to its end once,
+   * unless it has begun to forget IDs, which that read might bring again.
+   */
+  private boolean hasPassedTheJoin(Cursor cursor) {
+    return cursor.position().position() >= cursor.joinPosition()
+        && (cursor.asOf().isPresent() || state.memory().horizon().isPresent());
   }
 
   /** Whether this node has passed over earlier transactions that it would still take from a log. */

@@ -77,6 +77,21 @@ final class CursorsTest {
     assertThat(state.cursors().of(SOURCE).orElseThrow().ownPosition()).isEqualTo(ownPosition);
   }
 
+  /** A clock that was set back makes a log's old records look newer than this node. */
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, true"})
+  void newNodeThatLacksHistoryAdoptsNoCursorInALogThatItHasYetToReadToItsEnd(
+      boolean hasReachedTheEnd, boolean isAdopted) {
+    state.onStarted(StoredState.History.NONE, NOW);
+    state.times().onPassedOver(NOW.minusSeconds(150));
+    OptionalInstant asOf = hasReachedTheEnd ? OptionalInstant.of(NOW) : OptionalInstant.NONE;
+    state.cursors().put(SOURCE, cursor(new LogPosition(1, 6), NOW).withAsOf(asOf));
+
+    CatchUpState.Cursor offered = cursor(new LogPosition(1, 900), NOW.plusSeconds(1));
+
+    assertThat(state.cursors().adopt(SOURCE, offered, NOW.plusSeconds(1))).isEqualTo(isAdopted);
+  }
+
   @ParameterizedTest
   @CsvSource({"60, true", "0, false"})
   void idsThatABacklogHasDisplacedStayWhenItsSourceIsRemoved(int backlogAge, boolean areKept) {
