@@ -328,7 +328,13 @@ public final class HistoryFile implements LogPages.Identity {
     Optional<Instant> lastStoredAt =
         last > runs.currentStart() ? store.pages().storedAt(last) : Optional.empty();
     write(() -> {
-      runs = runs.with(run, Math.max(last, store.lastSequence()), lastStoredAt, now);
+      runs =
+          runs.with(
+              run,
+              Math.max(last, store.lastSequence()),
+              store.maxAssignedSequence(),
+              lastStoredAt,
+              now);
       catchUp = Optional.of(state);
       cursorsThrough = last;
       // A log that has lost its end may use those sequences again.

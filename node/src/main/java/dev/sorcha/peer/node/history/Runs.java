@@ -24,8 +24,9 @@ record Runs(List<Run> all) {
   /**
    * @param startedAt when it began, less the steps by which the clock was then set back
    * @param pause see {@link LogView.Start}
+   * @param jumpedTo its first record follows this position, because a crash or a restore skips some
    */
-  record Run(long id, long position, Instant startedAt, Duration pause) {}
+  record Run(long id, long position, Instant startedAt, Duration pause, long jumpedTo) {}
 
   /** A neighbour that was away for more restarts compares the log from its beginning. */
   static final int MAX = 256;
@@ -44,14 +45,20 @@ record Runs(List<Run> all) {
                     row.path(0).asLong(0),
                     row.path(1).asLong(0),
                     Instant.ofEpochMilli(row.path(2).asLong(0)),
-                    Duration.ofMillis(row.path(3).asLong(0))))
+                    Duration.ofMillis(row.path(3).asLong(0)),
+                    row.path(4).asLong(0)))
             .toList());
   }
 
   List<List<Long>> toJson() {
     return all.stream()
         .map(it ->
-            List.of(it.id(), it.position(), it.startedAt().toEpochMilli(), it.pause().toMillis()))
+            List.of(
+                it.id(),
+                it.position(),
+                it.startedAt().toEpochMilli(),
+                it.pause().toMillis(),
+                it.jumpedTo()))
         .toList();
   }
 
@@ -60,9 +67,9 @@ record Runs(List<Run> all) {
    *
    * @param lastStoredAt when the previous run stored its last record, if it has one
    */
-  Runs with(long id, long position, Optional<Instant> lastStoredAt, Instant now) {
+  Runs with(long id, long position, long jumpedTo, Optional<Instant> lastStoredAt, Instant now) {
     Instant since = lastStoredAt.orElse(all.isEmpty() ? now : all.getLast().startedAt());
-    Run run = new Run(id, position, now, Duration.between(since, now));
+    Run run = new Run(id, position, now, Duration.between(since, now), jumpedTo);
     return new Runs(Stream.concat(all.stream(), Stream.of(run)).toList());
   }
 
@@ -71,14 +78,21 @@ record Runs(List<Run> all) {
    * further row, whose pause is the step.
    */
   Runs withClockStep(long position, Duration step, Instant now) {
+    List<Run> rows = new ArrayList<>(all);
+    Run last = rows.getLast();
     if (step.isNegative()) {
-      List<Run> rows = new ArrayList<>(all);
-      Run last = rows.removeLast();
-      rows.add(new Run(last.id(), last.position(), last.startedAt().plus(step), last.pause()));
-      return new Runs(rows);
+      rows.removeLast();
+      rows.add(
+          new Run(
+              last.id(),
+              last.position(),
+              last.startedAt().plus(step),
+              last.pause(),
+              last.jumpedTo()));
+    } else {
+      rows.add(new Run(last.id(), Math.max(position, last.position()), now, step, last.jumpedTo()));
     }
-    Run continued = new Run(current(), Math.max(position, currentStart()), now, step);
-    return new Runs(Stream.concat(all.stream(), Stream.of(continued)).toList());
+    return new Runs(rows);
   }
 
   /**
@@ -144,9 +158,13 @@ record Runs(List<Run> all) {
       return cursor.position() == 0 ? OptionalLong.empty() : OptionalLong.of(cursor.position());
     }
     long position = cursor.position();
+    boolean isSkipped = true;
     for (Run run : all.reversed()) {
+      isSkipped &= cursor.position() <= run.jumpedTo();
       if (run.id() == cursor.run()) {
-        return OptionalLong.of(position);
+        // A cursor passes the jump at a start, and has then read no record that could be gone.
+        return OptionalLong.of(
+            isSkipped && position >= run.position() ? cursor.position() : position);
       }
       position = Math.min(position, run.position());
     }

@@ -57,6 +57,27 @@ final class HiddenLossTest {
   }
 
   @Test
+  void nodeThatCrashesAndRestartsWithoutANewRecordSharesNoLossInItsOwnLog() {
+    Script.check(script -> {
+      Node hub = script.start();
+      Node witness = script.start();
+      Node sender = script.start();
+      script.cutOff(witness);
+      List<Tracked> pruned = script.submit(sender, 160).subList(0, 5);
+      script.pass(Script.EXCHANGE);
+      script.stop(sender);
+      script.kill(hub);
+      script.restart(hub);
+      script.reconnect(witness);
+
+      script.restart(hub);
+      script.pass(Script.EXCHANGE);
+
+      script.expectGap(witness, pruned);
+    });
+  }
+
+  @Test
   void membersThatWereCutOffTogetherLearnWhatANewOneHasForgotten() {
     Script.check(script -> {
       Node reader = script.startWithRetention(2);
