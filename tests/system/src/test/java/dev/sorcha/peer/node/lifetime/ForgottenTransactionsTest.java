@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +14,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 @ExtendWith(QuietNodes.class)
 final class ForgottenTransactionsTest {
+
+  @Test
+  void relayThatGetsALargeBodyAWholeMemoryLateMayCauseARepeat() {
+    Script.check(
+        Scenario.small(false, 2).with(Mode.THIN_LINE).with(Mode.LARGE_BODIES),
+        script -> {
+          Node sender = script.startWithRetention(4);
+          Node reader = script.start();
+          Node relay = script.startWithRetention(4);
+          script.changeHub(relay, sender);
+          script.start();
+          script.submitLarge(sender);
+          script.submit(sender, 150);
+          script.changeHub(relay, null);
+          script.submit(sender, 500, Duration.ofMillis(200));
+          script.pass(Script.EXCHANGE);
+
+          assertThat(reader.history.repeats).containsValue(Cause.REPEATED_BY_A_LATE_RELAY);
+        });
+  }
 
   @Test
   void furtherIdsOfALargeOpenNetworkSurviveARestart() {

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -80,7 +81,8 @@ final class RepeatCauses {
     if (isSince(sender.history.reimportedAt, earlier) || hasStoredOnRequest(sender, earlier)) {
       return Optional.of(Cause.REPEATED_ON_REQUEST);
     }
-    if (isFarBehind(sender, other, earlier, now - RELAY_TIME.toNanos())) {
+    if (isFarBehind(sender, other, earlier, now - RELAY_TIME.toNanos())
+        || wasOvertakenOnItsWay(sender, other, earlier)) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
     return Optional.ofNullable(sender.history.takenForRecent.get(earlier.tracked))
@@ -136,6 +138,17 @@ final class RepeatCauses {
         other.history.bySequence.tailMap(earlier.sequence).values().stream()
             .filter(it -> lacked(sender, it, offeredAt))
             .count());
+  }
+
+  /**
+   * On a thin line, a node can be far behind with one large body while it keeps up with the rest.
+   */
+  private boolean wasOvertakenOnItsWay(Node sender, Node other, NodeHistory.Entry earlier) {
+    NodeHistory.Entry atSender = sender.history.latest.get(earlier.tracked.id());
+    return scenario.hasThinLine(sender)
+        && earlier.tracked.transaction.size() > Frame.MAX_WHOLE
+        && atSender != null
+        && isFar(storedBetween(other, earlier.storedAt, atSender.storedAt));
   }
 
   /** Whether a node still lacked what another had delivered, at some time since a moment. */
