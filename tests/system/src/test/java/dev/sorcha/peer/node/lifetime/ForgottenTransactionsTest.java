@@ -16,6 +16,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ForgottenTransactionsTest {
 
   @Test
+  void newcomerThatMeetsALogWithAFullMemoryIsTheCauseOfAPossibleGap() {
+    Script.check(
+        Scenario.small(false, 0),
+        script -> {
+          Node absent = script.startArchive();
+          Node reader = script.startArchive();
+          script.submit(absent, 3, Duration.ofMillis(20));
+          script.stop(absent);
+          script.start();
+          script.submit(reader, 230, Duration.ofMillis(300));
+          script.stop(reader);
+          script.restart(absent);
+          script.pass(Duration.ofSeconds(2));
+          script.stop(absent);
+
+          script.restart(reader);
+          script.pass(Script.EVICTION);
+        });
+  }
+
+  @Test
   void relayThatGetsALargeBodyAWholeMemoryLateMayCauseARepeat() {
     Script.check(
         Scenario.small(false, 2).with(Mode.THIN_LINE).with(Mode.LARGE_BODIES),

@@ -297,11 +297,16 @@ final class GapCauses {
                     || hasFilledItsMemoryBeforeReading(it, copy.node)));
   }
 
-  /** A newcomer whose memory one log has filled cannot compare the earlier part of a second. */
+  /**
+   * A newcomer cannot compare the earlier part of a log if its memory is full by then, either with
+   * the history of another log, or because it meets this one late.
+   */
   private boolean hasFilledItsMemoryBeforeReading(Node newcomer, Node log) {
     long earlier =
         world.holdings.copies(newcomer).stream()
-            .filter(it -> it.tracked.acceptedAt < newcomer.history.joinedAt)
+            .filter(it ->
+                it.tracked.acceptedAt < newcomer.history.joinedAt
+                    || !world.contacts.met(newcomer, log, 0, it.storedAt))
             .count();
     return newcomer != log
         && !newcomer.isArchive

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("system")
 @ExtendWith(QuietNodes.class)
 final class NarrowExcusesTest {
+
   private static final Scenario SMALL = Scenario.small(true, 0);
 
   /** Nodes that remember few IDs forget a transaction soon. */
