@@ -174,8 +174,9 @@ final class OrderOnBadDaysTest {
         });
   }
 
-  @Test
-  void newMemberThatCrashesInItsFirstSecondKeepsWaiting() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newMemberThatCrashesInItsFirstSecondKeepsWaiting(boolean losesPower) {
     check(
         MESH,
         script -> {
@@ -190,7 +191,7 @@ final class OrderOnBadDaysTest {
           script.importOld(shop, mill, script.envelopes().subList(1, 2));
           world.simulation.run(Duration.ofMillis(300));
           NodeRun run = shop.running().orElseThrow();
-          run.kill(false);
+          run.kill(losesPower);
           run.bury();
           script.restart(shop);
           script.connectAll();

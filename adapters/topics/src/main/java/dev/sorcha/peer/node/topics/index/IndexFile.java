@@ -54,6 +54,10 @@ public final class IndexFile implements AutoCloseable {
   private @Nullable IndexConnection connection;
   private boolean isClosed;
   private long changeCount;
+
+  /** Whether the file has no commit yet. */
+  private boolean isEmpty;
+
   private volatile boolean hasChanges;
   private volatile boolean hasFailed;
   private volatile String damage = "";
@@ -136,15 +140,19 @@ public final class IndexFile implements AutoCloseable {
     });
   }
 
-  /** Saves all changes with an fsync. Progress alone needs none: the log is just read again. */
+  /**
+   * Saves all changes with an fsync. Progress alone needs none, because the log is just read again.
+   * The first commit does, because a file without one counts as a lost index.
+   */
   public void commit(IndexProgress progress) throws StoreException {
     change(
-        "NORMAL",
+        isEmpty ? "FULL" : "NORMAL",
         on -> {
           on.postings().write();
           progress.write(on);
           on.execute("COMMIT");
           hasChanges = false;
+          isEmpty = false;
           return true;
         });
   }
@@ -153,7 +161,9 @@ public final class IndexFile implements AutoCloseable {
   public Optional<IndexProgress> load() throws StoreException {
     return query(on -> {
       hasFailed = false;
-      return IndexProgress.read(on);
+      Optional<IndexProgress> saved = IndexProgress.read(on);
+      isEmpty = saved.isEmpty();
+      return saved;
     });
   }
 
