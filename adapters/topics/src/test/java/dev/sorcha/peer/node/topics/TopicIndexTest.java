@@ -226,6 +226,29 @@ final class TopicIndexTest {
   }
 
   @Test
+  void rebuildTakesInWhatArrivesBeforeItHasReadTheLog() throws Exception {
+    node.arrive("1:1 1:3");
+    node.pruneThrough(1);
+    for (int number = 1; number <= 1_000; number++) {
+      node.store("orders", "1:" + number);
+    }
+    node.work();
+    node.stop();
+    Database.delete(node.folder.resolve(FileNames.TOPICS));
+
+    node.startUntilFirstEntry(_ -> {});
+    for (int number = 1_001; number <= 2_000; number++) {
+      node.store("orders", "1:" + number);
+    }
+    node.store("stock", "1:2");
+    node.store.flush().join();
+    node.pass(1);
+    node.pass(60);
+
+    assertThat(node.delivered()).noneMatch(it -> it.contains("late"));
+  }
+
+  @Test
   void rebuildOrdersOwnEnvelopesThatWereSubmittedAgainOutOfOrder() throws Exception {
     node.around = IndexedNode.OFFLINE;
     for (int number : List.of(1, 3, 2, 5)) {

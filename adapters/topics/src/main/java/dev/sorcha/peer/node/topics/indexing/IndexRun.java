@@ -163,7 +163,7 @@ public final class IndexRun {
     notices.onScanned(scanner.cursor());
     rewindToRepairs();
     adoption.onTick();
-    judge.onTick(elapsedMillis);
+    judge.onTick(elapsedMillis, scanner.cursor());
     bookmarks.onTick();
     saver.onTick(elapsedMillis, scanner.cursor());
     isPruning = true;

@@ -101,7 +101,11 @@ public final class HoleJudge {
   }
 
   /** Lets time pass. It stands still while nothing waits, so that an idle node writes nothing. */
-  public void onTick(long elapsedMillis) throws StoreException {
+  public void onTick(long elapsedMillis, long indexedThrough) throws StoreException {
+    if (indexedThrough < rebuiltThrough) {
+      // A rebuild takes time, and what arrives meanwhile may close its holes.
+      planRound();
+    }
     if (waiting.streams() == 0) {
       importedThrough = isDue ? importedThrough : 0;
       return;
