@@ -163,9 +163,12 @@ final class Neighbour {
     announcements.addOwn(what, false);
   }
 
-  /** Whether a push would overtake own submissions that the peer has yet to fetch. */
+  /**
+   * Whether a push would overtake own submissions that the peer has yet to fetch. After the flush
+   * that no longer counts: live ones have overtaken them, and the peer may never fetch them.
+   */
   boolean isFetching() {
-    return unfetched.isPresent();
+    return isFlushing && unfetched.isPresent();
   }
 
   /** The peer was sent a response for this transaction, or has said that it needs none. */
@@ -255,7 +258,7 @@ final class Neighbour {
 
   /** Whether a body from memory could overtake a part of a backlog that waits for the disk. */
   boolean awaitsLoad() {
-    return loads > 0 && (isFlushing || isFetching());
+    return loads > 0 && (isFlushing || unfetched.isPresent());
   }
 
   /** The number of bodies that it awaits from the disk. */

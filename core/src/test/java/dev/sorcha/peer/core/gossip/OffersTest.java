@@ -125,6 +125,22 @@ final class OffersTest {
   }
 
   @Test
+  void announcementThatAPeerNeverFetchesHoldsNoLaterBacklogUp() {
+    gossip.onPeerUp(A, true, false, List.of(), id -> true);
+    outbox.clear();
+    outbox.add(disk.getFirst());
+    assertThat(told(burst())).isOne();
+    gossip.onCredit(A, false, WINDOW);
+    Transaction live = tx("live");
+    gossip.onAccepted(live);
+    assertThat(gossip.broadcast().takesOffer(has(live), 0, now)).isTrue();
+
+    outbox.add(disk.getLast());
+
+    assertThat(frames(Frame.Push.class, A, reads(burst()))).hasSize(1);
+  }
+
+  @Test
   void bodyInMemoryDoesNotOvertakeTheBacklog() {
     gossip.onAccepted(disk.get(1));
     up(A, WINDOW);
