@@ -201,6 +201,32 @@ final class OrderOnBadDaysTest {
   }
 
   @Test
+  void nodeWhoseClockWasSlowMayTakeAnUnknownOldEpochForANewBranch() {
+    check(
+        MESH,
+        script -> {
+          Node mill = script.start();
+          Node shop = script.start();
+          script.connectOnly();
+          script.publish(mill, 1);
+          for (int epoch = 0; epoch < 2; epoch++) {
+            script.restartWithClock(mill, Duration.ofHours(-5));
+            script.publish(mill, 1);
+          }
+          script.bootWithClock(shop, Duration.ofHours(-5));
+          script.importOld(shop, mill, script.envelopes().subList(2, 3));
+          script.pass(Script.EXCHANGE);
+          script.correctClock(shop);
+
+          script.importOld(shop, mill, script.envelopes().subList(0, 1));
+          script.pass(Script.EXCHANGE);
+
+          expect(script, shop, List.of("2", "0"));
+          script.connectAll();
+        });
+  }
+
+  @Test
   void memberWithoutALinkDeliversAFileThatHasAHole() {
     check(
         MESH,

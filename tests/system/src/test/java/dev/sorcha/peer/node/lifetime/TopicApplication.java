@@ -17,6 +17,7 @@ import dev.sorcha.peer.node.api.service.subscribers.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.order.Placement;
 import java.time.Duration;
@@ -198,7 +199,7 @@ final class TopicApplication {
     deliveries.putIfAbsent(sent, describe(sent, message));
     record.onMessage(sent, message.row().sequence());
     if (message.entry().placement().kind() == Placement.Kind.NEXT) {
-      checkOrder(sent);
+      checkOrder(sent, message.entry());
     }
   }
 
@@ -227,16 +228,26 @@ final class TopicApplication {
     transcript.reachedIf(node.history.wasRestored, Situation.MESSAGE_AFTER_A_RESTORE_OR_ROLLBACK);
   }
 
-  private void checkOrder(Messaging.Sent sent) {
+  private void checkOrder(Messaging.Sent sent, IndexEntry entry) {
     if (indexLosses != messaging.indexOf(node).losses) {
       // A running node rebuilds its index when it finds the damage of an earlier fault.
       indexLosses = messaging.indexOf(node).losses;
       newest.clear();
     }
     Messaging.Sent before = newest.put(sent.series, sent);
-    if (before != null && before.number >= sent.number) {
+    boolean beginsBranch = entry.placement().branch() == entry.sequence();
+    if (before != null
+        && before.number >= sent.number
+        && !(beginsBranch && arrivedByASlowClock(before))) {
       world.transcript.violated(Promise.ORDER_IS_KEPT, "%s gets %s after %s", this, sent, before);
     }
+  }
+
+  /** An older branch of the stream then seems to be signed after this message's arrival. */
+  private boolean arrivedByASlowClock(Messaging.Sent message) {
+    return world.holdings.copies(node).stream()
+        .filter(it -> message.envelopes.contains(it.tracked.id()))
+        .anyMatch(it -> node.clock.errorAt(it.storedAt).isNegative());
   }
 
   @Override

@@ -37,6 +37,10 @@ final class WallClock {
     return errors.lastEntry().getValue().plus(bootError());
   }
 
+  Duration errorAt(long nanos) {
+    return errors.floorEntry(nanos).getValue().plus(bootErrors.floorEntry(nanos).getValue());
+  }
+
   boolean wasEverWrong() {
     return hasBootedWrong() || errors.values().stream().anyMatch(it -> !it.isZero());
   }
