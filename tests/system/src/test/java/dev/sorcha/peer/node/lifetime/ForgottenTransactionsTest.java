@@ -37,6 +37,33 @@ final class ForgottenTransactionsTest {
   }
 
   @Test
+  void lateRecordThatSharesAPageWithLiveOnesMayCauseARepeat() {
+    Script.check(
+        Scenario.small(false, 0),
+        script -> {
+          Node archive = script.startArchive();
+          Node reader = script.start();
+          Node sender = script.startWithRetention(4);
+          script.stop(archive);
+          script.pass(Script.EVICTION);
+          script.submit(sender, 200);
+          script.connectOnly(sender, reader);
+          script.restart(archive);
+          script.submit(archive, 3);
+          script.connectAll();
+          script.submit(sender, 130);
+          script.connectOnly(archive);
+          Node newcomer = script.startArchive();
+
+          script.connectOnly(newcomer, reader);
+          script.pass(Script.EVICTION);
+
+          assertThat(reader.history.repeats).containsValue(Cause.REPEATED_BY_A_LATE_RELAY);
+          script.connectAll();
+        });
+  }
+
+  @Test
   void relayThatGetsALargeBodyAWholeMemoryLateMayCauseARepeat() {
     Script.check(
         Scenario.small(false, 2).with(Mode.THIN_LINE).with(Mode.LARGE_BODIES),

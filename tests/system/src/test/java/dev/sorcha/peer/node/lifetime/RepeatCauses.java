@@ -24,6 +24,9 @@ final class RepeatCauses {
   /** Nodes offer this share of the IDs that they remember: hundreds of thousands of a million. */
   private static final double FAR_BEHIND = 0.4;
 
+  /** A page lists at most this share of the IDs that a node remembers. */
+  private static final double PAGE = 0.1;
+
   private final Scenario scenario;
   private final Holdings holdings;
   private final List<Node> nodes;
@@ -82,7 +85,8 @@ final class RepeatCauses {
       return Optional.of(Cause.REPEATED_ON_REQUEST);
     }
     if (isFarBehind(sender, other, earlier, now - RELAY_TIME.toNanos())
-        || wasOvertakenOnItsWay(sender, other, earlier)) {
+        || wasOvertakenOnItsWay(sender, other, earlier)
+        || sharesAPageWithRecentOnes(sender, other, earlier, now)) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
     return Optional.ofNullable(sender.history.takenForRecent.get(earlier.tracked))
@@ -149,6 +153,24 @@ final class RepeatCauses {
         && earlier.tracked.transaction.size() > Frame.MAX_WHOLE
         && atSender != null
         && isFar(storedBetween(other, earlier.storedAt, atSender.storedAt));
+  }
+
+  /**
+   * A page has one date for all its old records. A reader that comes later therefore gets a late
+   * record with the date of the recent ones that the sender has stored beside it.
+   */
+  private boolean sharesAPageWithRecentOnes(
+      Node sender, Node other, NodeHistory.Entry earlier, long now) {
+    NodeHistory.Entry atSender = sender.history.latest.get(earlier.tracked.id());
+    return atSender != null
+        && atSender.storedAt < now - RELAY_TIME.toNanos()
+        && hasStoredWhileFarBehind(sender, other, earlier)
+        && sender.history.bySequence.values().stream()
+            .filter(it -> Math.abs(it.position - atSender.position) < PAGE * scenario.ids())
+            .anyMatch(it ->
+                isFar(
+                    storedBetween(
+                        other, earlier.storedAt, holdings.copies(it.tracked).getFirst().storedAt)));
   }
 
   /** Whether a node still lacked what another had delivered, at some time since a moment. */
