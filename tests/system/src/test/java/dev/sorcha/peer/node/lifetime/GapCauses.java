@@ -149,9 +149,13 @@ final class GapCauses {
                 .filter(_ -> lost.count() == 0 && takesHubForYounger(node, log)));
   }
 
-  /** A leaf whose clock went back distrusts the date of its first start. Each hub may warn once. */
+  /**
+   * A leaf whose clock went back distrusts the date of its first start, and one whose clock is
+   * ahead of the hub's seems to have started earlier. Each hub may warn once.
+   */
   private boolean takesHubForYounger(Node node, Node hub) {
-    return node.isLeaf && node.clock.hasBootedWrong() && isFirstWarning(node, hub);
+    boolean isAhead = node.clock.error().compareTo(hub.clock.error()) > 0;
+    return node.isLeaf && (node.clock.hasBootedWrong() || isAhead) && isFirstWarning(node, hub);
   }
 
   private boolean isFirstWarning(Node leaf, Node hub) {

@@ -132,6 +132,27 @@ final class LeafPositionsTest {
   }
 
   @Test
+  void leafWhoseClockJumpsAheadMayTakeAnOlderHubForYounger() {
+    Transcript transcript =
+        Script.runWithTopics(
+            CHAIN,
+            Messaging.Bug.NONE,
+            script -> {
+              Node first = script.start();
+              script.start();
+              script.submit(first, 2 * BEYOND_RETENTION);
+              Node shop = script.startLeaf(script.start());
+              script.pass(Script.EXCHANGE);
+
+              script.restartWithClock(shop, Duration.ofHours(3));
+              script.pass(Script.EVICTION);
+
+              assertThat(shop.running().orElseThrow().catchingUp().losses()).hasSize(1);
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
+  @Test
   void addedTopicIncludesWhatAHubStoredBeforeItsRunningClockWasCorrected() {
     live((script, hub, shop) -> {
       script.stop(shop);
