@@ -138,10 +138,25 @@ final class LossCauses {
     }
     // Between members, a clock that changes after their first full exchange comes too late.
     boolean areMembers = !node.isLeaf && !copy.node.isLeaf;
-    if (isMisdated(node, copy, areMembers ? chance.from() + Contacts.EXCHANGE_NANOS : now())) {
+    if (isMisdated(node, copy, areMembers ? chance.from() + Contacts.EXCHANGE_NANOS : now())
+        || isHistoryThatAnotherMemberMisdates(node, copy.tracked)) {
       return Optional.of(Cause.MISDATED);
     }
     return Optional.empty();
+  }
+
+  /**
+   * A new member adopts the cursors of the first log that seems to have all the history it wants.
+   */
+  private boolean isHistoryThatAnotherMemberMisdates(Node node, Tracked tracked) {
+    return world.scenario.isPrivate()
+        && !node.isLeaf
+        && tracked.acceptedAt < node.history.joinedAt
+        && world.holdings.copies(tracked).stream()
+            .anyMatch(it ->
+                !it.node.isLeaf
+                    && it.storedAt < node.history.joinedAt
+                    && isMisdated(node, it, node.history.joinedAt));
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,6 +33,32 @@ final class WrongClockTest {
       script.expectInOrder(reader, missed);
       script.connectAll();
     });
+  }
+
+  @Test
+  void newMemberMayMissHistoryThatItsFirstHubDatesTooEarly() {
+    Script.check(
+        Scenario.small(true, 2),
+        script -> {
+          Node first = script.start();
+          Node second = script.start();
+          script.stop(first);
+          script.pass(Duration.ofMinutes(10));
+          script.restartWithClock(first, Duration.ofMinutes(-9));
+          List<Tracked> history = script.submit(second, 5);
+          script.pass(Duration.ofMinutes(2));
+          // Reconciliation offers only the newest ones.
+          script.submit(second, 105);
+          script.restartWithClock(first, Duration.ZERO);
+          Node newcomer = script.startBehind(first);
+          script.submit(second, 1);
+          script.pass(Script.EVICTION);
+
+          script.changeHub(newcomer, second);
+          script.pass(Script.EVICTION);
+
+          assertThat(history).noneMatch(newcomer.history::hasStanding);
+        });
   }
 
   @Test
