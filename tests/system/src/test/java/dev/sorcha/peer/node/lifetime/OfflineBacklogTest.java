@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,30 @@ final class OfflineBacklogTest {
       script.awaitAll(newcomer, backlog);
 
       script.expectInOrder(newcomer, backlog);
+    });
+  }
+
+  @Test
+  void peerThatSendsNoHelloCountsAsALegacyOneThatFailsToFetch() {
+    Script.check(script -> {
+      Node sender = script.start();
+      Node full = script.start();
+      Node silent = script.start();
+      script.cutOff(silent);
+      full.disk.isLow = true;
+      script.pass(Script.EXCHANGE);
+      World world = script.lifetime.world;
+      script.lifetime.faults.move(List.of(silent), 0);
+      world.simulation.runUntil(
+          () -> world.network.areLinked(sender, silent, Duration.ZERO), Script.EVICTION);
+      script.lifetime.faults.move(List.of(silent), 1);
+
+      script.submit(sender, 1);
+      script.pass(Script.EXCHANGE);
+
+      assertThat(sender.running().orElseThrow().outbox(1)).anyMatch(it -> it.attempts() > 0);
+      full.disk.isLow = false;
+      script.reconnect(silent);
     });
   }
 

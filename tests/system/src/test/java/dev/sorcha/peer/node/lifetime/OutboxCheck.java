@@ -310,10 +310,15 @@ final class OutboxCheck {
     Offer offer = new Offer(by.run.node, peer.id, tracked.id());
     long begunAfter = ago(attempt.plus(REACTION));
     return refusedAt.getOrDefault(offer, LONG_AGO) > begunAfter
-        || (peer.heardAt > begunAfter
+        || ((peer.heardAt > begunAfter || seemsLegacy(by, peer))
             && peer.cannotStoreUntil != Holdings.NEVER
             && postponedAt.getOrDefault(offer, LONG_AGO) < ago(attempt.minus(REACTION))
             && world.everyNode.stream().noneMatch(it -> it.isLeaf && it.keys.contains(peer.id)));
+  }
+
+  /** A link without a hello is taken for a legacy peer's, whose silence says nothing. */
+  private static boolean seemsLegacy(Heard by, Peer peer) {
+    return by.links.containsValue(peer) && !hasGreetedLink(by, peer);
   }
 
   private void onDeadLetter(Heard by, Tracked tracked) {
