@@ -262,7 +262,10 @@ final class HoleCauses {
   }
 
   private boolean hasOnlyReturnedBytesOf(SignedEnvelope envelope) {
-    List<Holdings.Copy> copies = world.holdings.copies(node, envelope.tracked);
+    List<Holdings.Copy> copies =
+        world.holdings.copies(node, envelope.tracked).stream()
+            .dropWhile(Holdings.Copy::isDestroyed)
+            .toList();
     return copies.size() > 1
         && copies.getFirst().endedAt < indexLostAt
         && copies.stream().skip(1).allMatch(world.lossCauses::hasReturned);

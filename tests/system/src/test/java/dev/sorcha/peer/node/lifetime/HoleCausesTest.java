@@ -99,6 +99,30 @@ final class HoleCausesTest {
   }
 
   @Test
+  void messageWaitsForAWitnessAlsoIfTheHubOnceLostItsCopy() {
+    check(
+        Scenario.small(true, 1),
+        script -> {
+          Node hub = script.start();
+          Node mill = script.start();
+          script.takeSnapshot(hub);
+          script.publish(mill, 2);
+          script.rollBack(hub);
+          script.pass(Script.EXCHANGE);
+          script.importHistory(140, hub);
+          script.importOld(hub, mill, script.envelopes().subList(1, 2));
+          script.pass(Script.EXCHANGE);
+          script.restartWithoutIndex(hub);
+
+          Node shop = script.startArchive();
+          script.pass(Script.EVICTION);
+
+          assertThat(shop.history.hasStanding(script.envelopes().getLast())).isTrue();
+          assertThat(deliveries(script, shop)).isEmpty();
+        });
+  }
+
+  @Test
   void gapCoversAMessageInItsRangeThatIsPrunedAfterwards() {
     check(
         MESH,
