@@ -216,7 +216,8 @@ final class RepeatCauses {
     long downtime = now - sender.history.joinedAt - uptime;
     Duration suspected =
         sender.clock.error().minus(reader.clock.error()).abs().plus(sender.clock.changeSince(0));
-    return sender.clock.changeSince(earlier.storedAt).toNanos()
+    NodeHistory.Entry atSender = sender.history.latest.getOrDefault(earlier.tracked.id(), earlier);
+    return sender.clock.changeSince(Math.min(earlier.storedAt, atSender.storedAt)).toNanos()
         + Math.min(downtime, suspected.toNanos());
   }
 

@@ -36,6 +36,28 @@ final class WrongClockTest {
   }
 
   @Test
+  void clockThatWasSetBackBeforeAReaderJoinedMayCauseARepeat() {
+    Script.check(
+        Scenario.small(false, 0),
+        script -> {
+          Node archive = script.startArchive();
+          Node sender = script.startArchive();
+          script.submit(sender, 5);
+          script.takeSnapshot(archive);
+          script.restartWithClock(archive, Duration.ofHours(-21));
+          Node reader = script.start();
+          script.submit(sender, 550);
+          script.connectOnly(archive, sender);
+          script.rollBack(archive);
+          script.pass(Script.EVICTION);
+
+          script.connectAll();
+
+          assertThat(reader.history.repeats).containsValue(Cause.REPEATED_BY_A_WRONG_CLOCK);
+        });
+  }
+
+  @Test
   void newMemberMayMissHistoryThatItsFirstHubDatesTooEarly() {
     Script.check(
         Scenario.small(true, 2),
