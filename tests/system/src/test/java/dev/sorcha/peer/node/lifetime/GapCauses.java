@@ -298,6 +298,7 @@ final class GapCauses {
                 && it.history.joinedAt > copy.storedAt
                 && (!it.history.hasStanding(copy.tracked)
                     || hasJustGot(it, copy.tracked)
+                    || followsWhatItMissedOnOnePage(it, copy)
                     || hasFilledItsMemoryBeforeReading(it, copy.node)));
   }
 
@@ -315,6 +316,15 @@ final class GapCauses {
     return newcomer != log
         && !newcomer.isArchive
         && earlier >= world.scenario.idsOf(newcomer) * (1 - RESERVE);
+  }
+
+  /** A page gives no positions for what it cannot supply, so a newcomer doubts all of it. */
+  private boolean followsWhatItMissedOnOnePage(Node newcomer, Copy copy) {
+    List<Copy> log = world.holdings.copies(copy.node);
+    int index = log.indexOf(copy);
+    return newcomer != copy.node
+        && log.subList(Math.max(0, index - world.scenario.pageRecords()), index).stream()
+            .anyMatch(it -> it.endedAt <= newcomer.history.joinedAt);
   }
 
   /** Whether a node still lacked a transaction when it sent what another now reports. */

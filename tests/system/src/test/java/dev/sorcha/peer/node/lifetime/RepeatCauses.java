@@ -24,9 +24,6 @@ final class RepeatCauses {
   /** Nodes offer this share of the IDs that they remember: hundreds of thousands of a million. */
   private static final double FAR_BEHIND = 0.4;
 
-  /** A page lists at most this share of the IDs that a node remembers. */
-  private static final double PAGE = 0.1;
-
   private final Scenario scenario;
   private final Holdings holdings;
   private final List<Node> nodes;
@@ -166,7 +163,7 @@ final class RepeatCauses {
         && atSender.storedAt < now - RELAY_TIME.toNanos()
         && hasStoredWhileFarBehind(sender, other, earlier)
         && sender.history.bySequence.values().stream()
-            .filter(it -> Math.abs(it.position - atSender.position) < PAGE * scenario.ids())
+            .filter(it -> Math.abs(it.position - atSender.position) < scenario.pageRecords())
             .anyMatch(it ->
                 isFar(
                     storedBetween(

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
@@ -277,6 +278,11 @@ record Scenario(
    */
   private int pagesPerRequest() {
     return has(Mode.FULL_PAGES) ? LogQuery.MAX_PAGES : 1 + (ids + 1) % 3;
+  }
+
+  /** The most records that a page of a node's log lists. */
+  int pageRecords() {
+    return Math.min(HistoryPage.MAX, 2 * idsInMemory() / 10 / pagesPerRequest());
   }
 
   /**
