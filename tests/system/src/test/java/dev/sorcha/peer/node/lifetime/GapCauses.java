@@ -295,7 +295,7 @@ final class GapCauses {
         .anyMatch(it ->
             it != node
                 && !it.isLeaf
-                && it.history.joinedAt > copy.storedAt
+                && it.history.joinedAt + TRANSIT.toNanos() > copy.storedAt
                 && (!it.history.hasStanding(copy.tracked)
                     || hasJustGot(it, copy.tracked)
                     || followsWhatItMissedOnOnePage(it, copy)
