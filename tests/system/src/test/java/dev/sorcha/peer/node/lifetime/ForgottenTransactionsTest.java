@@ -64,6 +64,28 @@ final class ForgottenTransactionsTest {
   }
 
   @Test
+  void lateRecordAtTheEdgeOfAReadersMemoryMayBeRepeatedWithTheDateOfItsPage() {
+    Script.check(
+        Scenario.small(false, 0),
+        script -> {
+          Node archive = script.startArchive();
+          Node sender = script.startWithRetention(4);
+          Node reader = script.start();
+          script.takeSnapshot(archive);
+          script.submit(sender, 1, Script.EXCHANGE);
+          script.submit(reader, 60, Duration.ZERO);
+          script.submit(sender, 190);
+          script.connectOnly(archive, sender);
+          script.rollBack(archive);
+          script.pass(Script.EXCHANGE);
+
+          script.connectAll();
+
+          assertThat(reader.history.repeats).containsValue(Cause.REPEATED_BY_A_LATE_RELAY);
+        });
+  }
+
+  @Test
   void relayThatGetsALargeBodyAWholeMemoryLateMayCauseARepeat() {
     Script.check(
         Scenario.small(false, 2).with(Mode.THIN_LINE).with(Mode.LARGE_BODIES),

@@ -83,7 +83,8 @@ final class RepeatCauses {
     }
     if (isFarBehind(sender, other, earlier, now - RELAY_TIME.toNanos())
         || wasOvertakenOnItsWay(sender, other, earlier)
-        || sharesAPageWithRecentOnes(sender, other, earlier, now)) {
+        || sharesAPageWithRecentOnes(sender, other, earlier, now)
+        || isWithinAPageOfTheMemory(sender, other, earlier)) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
     return Optional.ofNullable(sender.history.takenForRecent.get(earlier.tracked))
@@ -168,6 +169,17 @@ final class RepeatCauses {
                 isFar(
                     storedBetween(
                         other, earlier.storedAt, holdings.copies(it.tracked).getFirst().storedAt)));
+  }
+
+  /**
+   * A late record has the date of the page on which the sender got it. A real page is a hundredth
+   * of the reserve in a node's memory, but here it can take all of that.
+   */
+  private boolean isWithinAPageOfTheMemory(Node sender, Node other, NodeHistory.Entry earlier) {
+    long beyond = other.history.bySequence.size() - earlier.position - scenario.idsOf(other);
+    return 0 <= beyond
+        && beyond <= scenario.pageRecords()
+        && hasStoredWhileFarBehind(sender, other, earlier);
   }
 
   /** Whether a node still lacked what another had delivered, at some time since a moment. */
