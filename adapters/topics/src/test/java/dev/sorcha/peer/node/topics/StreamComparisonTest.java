@@ -210,6 +210,49 @@ final class StreamComparisonTest {
   }
 
   @Test
+  void restoredLeafOffersWhatItPublishedBeforeItGotItsOlderMessagesBack() throws Exception {
+    hub.arrive("1:1 1:2");
+    leaf.arrive("2:1");
+    leaf.resultOf(leaf.topics.release(IndexedNode.ALL, Optional.empty()));
+    leaf.arrive("1:1 1:2 2:2");
+
+    assertThat(offered(0)).containsExactly("2:1", "2:2");
+  }
+
+  @Test
+  void epochThatTheHubCannotNameIsOfferedAlthoughTheOneBeforeItIsPruned() throws Exception {
+    hub.arrive("1:1 1:2 4:1");
+    hub.resultOf(hub.topics.release(IndexedNode.ALL, Optional.empty()));
+    leaf.arrive("1:1 1:2 2:1 2:2 3:1 3:2 4:1");
+    leaf.pruneThrough(2);
+
+    assertThat(offered(0)).containsExactly("2:1", "2:2", "3:1", "3:2");
+  }
+
+  @Test
+  void beginningOfAStreamIsStillWantedWhenAWithdrawnRightReturns() throws Exception {
+    hub.arrive("1:1");
+    hub.pruneThrough(1);
+    leaf.arrive("1:1 1:2");
+    long now = System.currentTimeMillis();
+    var third = new EnvelopeHeader("stock", 1, 3, 0, 0, now, now);
+    leaf.arrive(IndexedNode.MILL, third);
+    hub.store(IndexedNode.MILL, third);
+    hub.stop();
+    Database.delete(hub.folder.resolve(FileNames.TOPICS));
+    hub.start();
+    hub.pass(1);
+    var withdrawn = new LeafRights(List.of(), List.of(), List.of("stock"));
+    hub.topics.leaves().connect(_ -> Optional.of(withdrawn), _ -> {});
+    var end = new Comparison.Target(ends("").ends().getFirst(), 0);
+    perform(hub, new Comparison.FindLacks(List.of(end), true, OptionalInstant.NONE));
+
+    connect(hub);
+
+    assertThat(offered(3)).containsExactly("1:1", "1:2");
+  }
+
+  @Test
   void longStreamComesInSeveralOffers() throws Exception {
     List<String> sales =
         IntStream.rangeClosed(1, Comparison.MAX_OFFERED + 3).mapToObj(n -> "1:" + n).toList();

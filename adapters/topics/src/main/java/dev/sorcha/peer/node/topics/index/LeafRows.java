@@ -221,11 +221,11 @@ public final class LeafRows {
   }
 
   /**
-   * The position before a stream's first entry in any of these epochs; 0 if it has none. This
-   * search passes the earlier entries of that stream.
+   * The position before the first entry that a stream has in order in any of these epochs; 0 if it
+   * has none. A late one may follow newer epochs. This search passes the stream's earlier entries.
    */
   public long beforeEpochs(StreamKey stream, List<Long> epochs) throws StoreException {
-    String condition = "epoch IN (SELECT value FROM json_each(?2))";
+    String condition = "kind = 'NEXT' AND epoch IN (SELECT value FROM json_each(?2))";
     return file.query(on -> firstOf(on, stream, 0, condition, epochs.toString()))
         .map(entry -> entry.last() - 1)
         .orElse(0L);

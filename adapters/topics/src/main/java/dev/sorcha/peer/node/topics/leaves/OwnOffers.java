@@ -45,11 +45,7 @@ final class OwnOffers {
   Comparison.Offer offer(Comparison.AskOffer question) throws StoreException {
     Comparison.Lack lack = question.lack();
     StreamKey stream = new StreamKey(context.ownId(), lack.end().topic(), true);
-    long after = question.after();
-    if (after == 0 && !lack.fromStart()) {
-      after =
-          rows.beforeEpochs(stream, lack.unwanted().stream().map(Comparison.Range::epoch).toList());
-    }
+    long after = question.after() == 0 ? startOf(stream, lack) : question.after();
     Instant now = context.wallClock().instant();
     long oldest =
         question.limit().map(it -> it.oldestAt(now).toEpochMilli()).orElse(Long.MIN_VALUE);
@@ -74,5 +70,19 @@ final class OwnOffers {
       }
     }
     return new Comparison.Offer(offered, after);
+  }
+
+  /**
+   * The hub has forgotten the epochs before the oldest that it names. If this leaf has pruned that
+   * one, it has pruned those too, and all that is left may be lacking.
+   */
+  private long startOf(StreamKey stream, Comparison.Lack lack) throws StoreException {
+    List<Long> epochs = lack.unwanted().stream().map(Comparison.Range::epoch).toList();
+    if (lack.fromStart()
+        || epochs.isEmpty()
+        || rows.beforeEpochs(stream, epochs.subList(0, 1)) == 0) {
+      return 0;
+    }
+    return rows.beforeEpochs(stream, epochs);
   }
 }

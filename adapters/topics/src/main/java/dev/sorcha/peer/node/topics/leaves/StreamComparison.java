@@ -86,7 +86,8 @@ public final class StreamComparison {
         continue;
       }
       StreamKey key = new StreamKey(origin.id(), end.topic(), true);
-      if (task.isFinal()) {
+      // A leaf is not asked for a topic that it may no longer publish, but may get the right back.
+      if (task.isFinal() && rights.mayPublish(end.topic())) {
         streams.confirmBeginning(key);
       }
       long indexedSince = Math.max(knownSince, streams.forgottenUntil(key) + 1);
