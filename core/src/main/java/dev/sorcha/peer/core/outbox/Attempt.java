@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.outbox;
 
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.model.PeerId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -73,11 +74,15 @@ final class Attempt {
     return declined.containsKey(peer);
   }
 
-  /** Peers that stayed connected, and neither took nor refused the transaction. */
+  /**
+   * Peers that stayed connected for at least half of the attempt, and neither took nor refused the
+   * transaction.
+   */
   List<PeerId> idle(BiPredicate<PeerId, Instant> wasResponsive) {
+    Instant middle = since.plus(Duration.between(since, endsAt).dividedBy(2));
     List<PeerId> idle = new ArrayList<>();
     told.forEach((peer, when) -> {
-      if (!declined.containsKey(peer) && wasResponsive.test(peer, when)) {
+      if (!when.isAfter(middle) && !declined.containsKey(peer) && wasResponsive.test(peer, when)) {
         idle.add(peer);
       }
     });

@@ -217,6 +217,18 @@ final class CustodyQueueTest {
   }
 
   @Test
+  void peerThatIsToldAtTheEndOfAnAttemptHasNotFailedIt() {
+    bench.up(A);
+    bench.silent(A);
+    bench.accepts(t);
+    bench.passes(OutboxConfig.DEFAULT.attemptTime().minusSeconds(1));
+    bench.up(B);
+    bench.passes(Duration.ofSeconds(5));
+
+    assertThat(bench.status(t).attempts()).isZero();
+  }
+
+  @Test
   void suspendedNodeCountsNoAttempt() {
     bench.up(A);
     bench.accepts(t);
