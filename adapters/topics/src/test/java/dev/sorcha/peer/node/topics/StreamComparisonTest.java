@@ -253,6 +253,21 @@ final class StreamComparisonTest {
   }
 
   @Test
+  void newHubWantsWhatFollowsItsFirstMessageAlthoughThatPredatesTheHub() throws Exception {
+    long before = hub.born - 1_000;
+    for (int number = 1; number <= 3; number++) {
+      leaf.store(
+          IndexedNode.MILL,
+          new EnvelopeHeader("stock", 1, number, 0, 0, before, number == 1 ? 0 : before));
+    }
+    leaf.work();
+    hub.arrive(IndexedNode.MILL, new EnvelopeHeader("stock", 1, 2, 0, 0, before, before));
+    hub.resultOf(hub.topics.release(IndexedNode.ALL, Optional.empty()));
+
+    assertThat(offered(2)).contains("1:3");
+  }
+
+  @Test
   void longStreamComesInSeveralOffers() throws Exception {
     List<String> sales =
         IntStream.rangeClosed(1, Comparison.MAX_OFFERED + 3).mapToObj(n -> "1:" + n).toList();

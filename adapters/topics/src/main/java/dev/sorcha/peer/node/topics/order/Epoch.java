@@ -28,6 +28,10 @@ final class Epoch {
     return lastTime;
   }
 
+  boolean hasDelivered() {
+    return holes.getOrDefault(1L, 0L) < highest;
+  }
+
   /** Gives up the undelivered numbers up to one that was signed at a time. */
   void skipThrough(long number, long time) {
     if (number > highest) {

@@ -154,6 +154,14 @@ public final class OriginStream {
     return ranges;
   }
 
+  /** When the oldest remembered epoch that has a delivered message was last signed. */
+  long endOfFirstEpoch() {
+    return epochs.values().stream()
+        .filter(Epoch::hasDelivered)
+        .mapToLong(Epoch::lastTime)
+        .reduce(head.time(), Math::min);
+  }
+
   /** Whether an unknown epoch that signed at this time belongs to the stream's past. */
   public boolean hasPassed(int clockSetbacks, long time) {
     return !isAfter(clockSetbacks, time, passedUntil);

@@ -79,11 +79,21 @@ public final class RecoveryRule {
     if (isComplete) {
       return Optional.empty();
     }
+    // The limit is for what precedes the first delivered message. What follows it is always wanted.
+    boolean lacksLater =
+        !covers(unwanted, end.epoch(), end.number())
+            || unwanted.stream()
+                .dropWhile(it -> it.first() > it.last())
+                .skip(1)
+                .anyMatch(it -> it.first() > 1);
+    long latest = lacksLater ? stream.endOfFirstEpoch() : Long.MAX_VALUE;
     return Optional.of(
         switch (stream.beginning()) {
           case SETTLED -> new Comparison.Lack(end, unwanted, false, 0);
-          case LOST -> new Comparison.Lack(end, unwanted, true, memory.streamsSince());
-          case UNCONFIRMED -> new Comparison.Lack(end, unwanted, true, memory.rememberedSince());
+          case LOST ->
+              new Comparison.Lack(end, unwanted, true, Math.min(latest, memory.streamsSince()));
+          case UNCONFIRMED ->
+              new Comparison.Lack(end, unwanted, true, Math.min(latest, memory.rememberedSince()));
         });
   }
 
