@@ -303,11 +303,23 @@ final class HoleCauses {
         && envelope.signedAt < node.beginOf(envelope.tracked) - retention) {
       return true;
     }
+    if (predatesAGrantByAFastClock(envelope)) {
+      return true;
+    }
     List<Holdings.Copy> copies = world.holdings.copies(envelope.tracked);
     return !copies.isEmpty()
         && (world.lossCauses.isOlderThanMemory(node, envelope.tracked, world.simulation.nanos())
             || copies.stream()
                 .anyMatch(it -> it.isHeld() && world.lossCauses.isMisdated(node, it)));
+  }
+
+  /** The history of an added topic is counted back from the date that its grant bears. */
+  private boolean predatesAGrantByAFastClock(SignedEnvelope envelope) {
+    long grantedAt = node.beginOf(envelope.tracked);
+    return node.isLeaf
+        && envelope.signedAt < grantedAt
+        && world.everyNode.stream()
+            .anyMatch(it -> !it.isLeaf && it.clock.errorAt(grantedAt).isPositive());
   }
 
   /** The node delivers an envelope as late. Returns why it may. */

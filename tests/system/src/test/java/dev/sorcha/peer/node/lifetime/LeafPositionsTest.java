@@ -132,6 +132,23 @@ final class LeafPositionsTest {
   }
 
   @Test
+  void grantThatIsDatedTooLateBringsNoEarlierMessages() {
+    live((script, hub, shop) -> {
+      script.publish(hub, "orders", 0);
+      script.bootWithClock(hub, DAY);
+      script.pass(Script.EXCHANGE);
+      LeafRights rights =
+          shop.rights.now().with(LeafRights.Kind.RECEIVE, List.of("stock", "orders"));
+      script.lifetime.world.leaves.change(shop, rights, DAY);
+      script.pass(Script.EXCHANGE);
+      script.publish(hub, "orders", 0);
+      script.pass(Script.EXCHANGE);
+
+      expect(script, shop, 0, "1");
+    });
+  }
+
+  @Test
   void leafWhoseClockJumpsAheadMayTakeAnOlderHubForYounger() {
     Transcript transcript =
         Script.runWithTopics(

@@ -83,10 +83,16 @@ final class Leaves {
 
   /** Records a change of rights. Where membership is only asserted, this also makes it. */
   void change(Node leaf, LeafRights rights) {
+    change(leaf, rights, Duration.ZERO);
+  }
+
+  /** The same by an authority whose clock is this far ahead. */
+  void change(Node leaf, LeafRights rights, Duration error) {
     world.transcript.note("%s gets %s", leaf, rights);
     leaf.rights.set(world.simulation.nanos(), rights);
     if (leaf.member.isEmpty()) {
-      assertedFor(leaf).change(rights, Simulation.EPOCH.plusNanos(world.simulation.nanos()));
+      assertedFor(leaf)
+          .change(rights, Simulation.EPOCH.plusNanos(world.simulation.nanos()).plus(error));
       world.running().forEach(run -> tellOf(leaf, run));
     }
   }
