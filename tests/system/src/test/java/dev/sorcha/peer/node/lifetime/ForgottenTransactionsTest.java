@@ -86,6 +86,32 @@ final class ForgottenTransactionsTest {
   }
 
   @Test
+  void copyThatLagsByMoreThanAReadersReserveMayBeRepeated() {
+    Script.check(
+        Scenario.small(false, 2),
+        script -> {
+          Node hub = script.start();
+          Node reader = script.start();
+          Node laggard = script.startWithRetention(4);
+          script.changeHub(laggard, hub);
+          script.cutOff(laggard);
+          script.submit(hub, 80);
+          script.pass(Script.EXCHANGE);
+          script.connectOnly(hub, laggard);
+          for (int i = 0; i < 10; i++) {
+            List<Tracked> file = script.submit(hub, 19);
+            script.lifetime.workload.importInto(reader.running().orElseThrow(), hub, file, true);
+          }
+
+          script.changeHub(laggard, reader);
+          script.connectOnly(reader, laggard);
+
+          assertThat(reader.history.repeats).containsValue(Cause.REPEATED_BY_A_LATE_RELAY);
+          script.connectAll();
+        });
+  }
+
+  @Test
   void relayThatGetsALargeBodyAWholeMemoryLateMayCauseARepeat() {
     Script.check(
         Scenario.small(false, 2).with(Mode.THIN_LINE).with(Mode.LARGE_BODIES),

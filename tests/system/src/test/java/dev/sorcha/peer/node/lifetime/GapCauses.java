@@ -28,7 +28,7 @@ final class GapCauses {
   static final double COMPARED = 0.5;
 
   /** A node keeps this share of its memory for what it forgets during a read. */
-  private static final double RESERVE = 0.1;
+  static final double RESERVE = 0.1;
 
   /** The time between a node's warning and its reader's report. */
   private static final Duration REPORT_DELAY = Duration.ofSeconds(6);

@@ -84,7 +84,7 @@ final class RepeatCauses {
     if (isFarBehind(sender, other, earlier, now - RELAY_TIME.toNanos())
         || wasOvertakenOnItsWay(sender, other, earlier)
         || sharesAPageWithRecentOnes(sender, other, earlier, now)
-        || isWithinAPageOfTheMemory(sender, other, earlier)) {
+        || seemsRemembered(sender, other, earlier)) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
     }
     return Optional.ofNullable(sender.history.takenForRecent.get(earlier.tracked))
@@ -172,14 +172,21 @@ final class RepeatCauses {
   }
 
   /**
-   * A late record has the date of the page on which the sender got it. A real page is a hundredth
-   * of the reserve in a node's memory, but here it can take all of that.
+   * A node that can rely on no cursor asks for all that it remembers, less a reserve. A copy looks
+   * younger by its lag, and a late one by the page on which it came. A real page is a hundredth of
+   * that reserve, but here it can take all of it.
    */
-  private boolean isWithinAPageOfTheMemory(Node sender, Node other, NodeHistory.Entry earlier) {
+  private boolean seemsRemembered(Node sender, Node other, NodeHistory.Entry earlier) {
     long beyond = other.history.bySequence.size() - earlier.position - scenario.idsOf(other);
+    long lag =
+        holdings.copies(earlier.tracked).stream()
+            .mapToLong(it -> storedBetween(other, earlier.storedAt, it.storedAt))
+            .filter(it -> !isFar(it))
+            .reduce(0, Math::max);
     return 0 <= beyond
-        && beyond <= scenario.pageRecords()
-        && hasStoredWhileFarBehind(sender, other, earlier);
+        && beyond <= lag + scenario.pageRecords()
+        && (lag > GapCauses.RESERVE * scenario.idsOf(other)
+            || hasStoredWhileFarBehind(sender, other, earlier));
   }
 
   /** Whether a node still lacked what another had delivered, at some time since a moment. */
