@@ -46,6 +46,9 @@ final class Source {
   /** Whether the peer has sent the manifest in force. It answers for that even after a failure. */
   boolean hasVouched;
 
+  /** Whether the peer has said that it lacks the body, and has sent no chunk since. */
+  boolean hasDenied;
+
   /** Number of chunks received from this peer. */
   int sent;
 
@@ -72,6 +75,11 @@ final class Source {
       possiblyLost.forEach(asked::remove);
       possiblyLost = List.of();
     }
+  }
+
+  /** Whether it waits for its turn or serves. Asking it again after a denial shows neither. */
+  boolean isWorking() {
+    return standing == Standing.NEW || (standing != Standing.FAILED && !hasDenied);
   }
 
   /** Whether an answer is awaited. */

@@ -487,8 +487,7 @@ public final class Transfers {
     return transfers.values().stream()
         .filter(it -> it.since.isBefore(before))
         .flatMap(it -> it.sources.entrySet().stream())
-        .anyMatch(
-            it -> it.getValue().standing != Source.Standing.FAILED && which.test(it.getKey()));
+        .anyMatch(it -> it.getValue().isWorking() && which.test(it.getKey()));
   }
 
   /** Whether a body that a peer has is arriving, or only waits behind others for its turn. */
@@ -510,7 +509,7 @@ public final class Transfers {
   }
 
   private static boolean hasWorkingSource(Transfer transfer) {
-    return transfer.sources.values().stream().anyMatch(it -> it.standing != Source.Standing.FAILED);
+    return transfer.sources.values().stream().anyMatch(Source::isWorking);
   }
 
   /** Used and maximum entries for announced bodies. */

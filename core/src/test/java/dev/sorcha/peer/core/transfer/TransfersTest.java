@@ -152,6 +152,20 @@ final class TransfersTest {
   }
 
   @Test
+  void bodyIsNotExpectedFromAPeerThatHasDeniedItUntilThatSendsAChunk() {
+    announced(A, body);
+    then(out -> transfers.onLacks(A, body.id(), "does not have it", now, out));
+
+    passes(TransferConfig.DEFAULT.rest().plusSeconds(1));
+    assertThat(transfers.arriving(body.id()).orElseThrow().sources()).as("asked again").isOne();
+    assertThat(transfers.isExpected(A, body.id())).isFalse();
+
+    says(A, Pieces.manifest(body));
+    sends(A, 0, Pieces.of(body, 0));
+    assertThat(transfers.isExpected(A, body.id())).isTrue();
+  }
+
+  @Test
   void fetchesFromSeveralPeersWithoutDuplicates() {
     announced(A, body);
     announced(B, body);
