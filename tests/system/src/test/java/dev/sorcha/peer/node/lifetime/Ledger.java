@@ -254,6 +254,12 @@ final class Ledger {
   void acknowledged(Node node, Node to, TxId id) {
     Tracked tracked = tracked(id);
     tracked.acknowledgementsTo(to).put(node.id, simulation.nanos());
+    List<Holdings.Copy> copies = holdings.copies(node, tracked);
+    if (copies.size() > 1
+        && copies.stream().anyMatch(it -> it.isPruned() && isRecent(it.endedAt))) {
+      // The acknowledgement has waited in a list, and is one of the earlier copy.
+      return;
+    }
     if (isRecent(node.history.savedAt.get(id))) {
       requireFlushed(Promise.ACKNOWLEDGED_IS_STORED, node, tracked, "acknowledges");
     } else {

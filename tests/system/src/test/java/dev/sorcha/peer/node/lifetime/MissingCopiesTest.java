@@ -2,7 +2,9 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Change;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,6 +14,48 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("system")
 @ExtendWith(QuietNodes.class)
 final class MissingCopiesTest {
+
+  @Test
+  void acknowledgementMayLeaveAfterItsCopyWasPrunedAndSavedAgain() {
+    Script.check(script -> {
+      World world = script.lifetime.world;
+      Node sender = script.start();
+      Node holder = script.start();
+      Tracked tracked = script.submit(sender, 1).getFirst();
+      script.pass(Script.EXCHANGE);
+      script.importHistory(125, holder);
+      world.simulation.runUntil(() -> world.holdings.wasPruned(holder, tracked), Script.EXCHANGE);
+      holder.running().orElseThrow().store.save(new Change.Keep(tracked.transaction, sender.id));
+      world.simulation.run(Duration.ofMillis(10));
+
+      world.ledger.acknowledged(holder, sender, tracked.id());
+    });
+  }
+
+  @Test
+  void meteredNodeWaitsForNoPeerWhoseLinkItCloses() {
+    Script.check(
+        Scenario.small(true, 0).with(Mode.METERED_LINE),
+        script -> {
+          Node first = script.start();
+          Node second = script.start();
+          Node metered = script.start();
+          for (Node silent : List.of(first, second)) {
+            script.connectOnly(first, second);
+            script.submit(metered, 1);
+            script.stop(metered);
+            script.connectAll();
+            // The outbox now checks its entries at the very moment at which a link is closed.
+            script.lifetime.world.start(metered);
+            script.pass(Duration.ofMillis(30));
+            script.lifetime.faults.move(List.of(silent), 1);
+            script.pass(Script.EXCHANGE);
+            script.connectAll();
+          }
+
+          script.expectEmptyOutbox(metered);
+        });
+  }
 
   @Test
   void newcomerThatMissesARecordDoubtsTheRestOfItsPage() {

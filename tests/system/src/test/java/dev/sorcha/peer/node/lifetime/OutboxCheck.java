@@ -178,14 +178,9 @@ final class OutboxCheck {
     }
   }
 
-  /** A dead link that another has replaced may report its end later than that one. */
+  /** A link that the node closes reports its end only later. */
   private void onClosed(Heard by, LinkId link) {
-    Peer peer = by.links.get(link);
-    if (peer != null
-        && peer.greetedLinks.stream()
-            .anyMatch(it -> !it.equals(link) && by.links.containsKey(it))) {
-      peer.greetedLinks.remove(link);
-    }
+    Optional.ofNullable(by.links.get(link)).ifPresent(peer -> peer.greetedLinks.remove(link));
   }
 
   /** A newer link ends what a peer has said, but only once the older links have closed. */
