@@ -36,6 +36,7 @@ final class ForgottenTransactionsTest {
         });
   }
 
+  /** The archive has long caught up with all the others when it gets that record. */
   @Test
   void lateRecordThatSharesAPageWithLiveOnesMayCauseARepeat() {
     Script.check(
@@ -43,15 +44,16 @@ final class ForgottenTransactionsTest {
         script -> {
           Node archive = script.startArchive();
           Node reader = script.start();
-          Node sender = script.startWithRetention(4);
+          Node keeper = script.startWithRetention(4);
           script.stop(archive);
           script.pass(Script.EVICTION);
-          script.submit(sender, 200);
-          script.connectOnly(sender, reader);
+          script.submit(keeper, 130);
+          script.connectOnly(archive, reader);
           script.restart(archive);
-          script.submit(archive, 3);
+          script.pass(Script.EVICTION);
+          script.submit(reader, 100);
           script.connectAll();
-          script.submit(sender, 130);
+          script.submit(keeper, 110);
           script.connectOnly(archive);
           Node newcomer = script.startArchive();
 

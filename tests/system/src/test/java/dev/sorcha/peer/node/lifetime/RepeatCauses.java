@@ -162,7 +162,6 @@ final class RepeatCauses {
     NodeHistory.Entry atSender = sender.history.latest.get(earlier.tracked.id());
     return atSender != null
         && atSender.storedAt < now - RELAY_TIME.toNanos()
-        && hasStoredWhileFarBehind(sender, other, earlier)
         && sender.history.bySequence.values().stream()
             .filter(it -> Math.abs(it.position - atSender.position) < scenario.pageRecords())
             .anyMatch(it ->
@@ -184,7 +183,7 @@ final class RepeatCauses {
             .filter(it -> !isFar(it))
             .reduce(0, Math::max);
     return 0 <= beyond
-        && beyond <= lag + scenario.pageRecords()
+        && beyond - other.history.repeats.size() <= lag + scenario.pageRecords()
         && (lag > GapCauses.RESERVE * scenario.idsOf(other)
             || hasStoredWhileFarBehind(sender, other, earlier));
   }
