@@ -184,6 +184,7 @@ final class Audit {
   private boolean needsWarning(Node node, Tracked tracked, Cause cause) {
     return cause != Cause.DEAD_LETTER
         && cause != Cause.AWAITS_A_LOST_ORIGIN
+        && cause != Cause.RIGHT_TO_PUBLISH_WITHDRAWN
         && !isDestroyedAtItsOrigin(tracked)
         && !isBackdatedAmongStrangers(tracked)
         && !(isBeyondMemory(node, tracked, cause) && isPresumedAmongStrangers(node, tracked));

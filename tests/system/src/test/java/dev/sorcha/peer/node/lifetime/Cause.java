@@ -24,6 +24,8 @@ enum Cause {
   RESTORED_BEHIND_THE_CURSOR,
   /** In a large open network, an archive node read a log while the record awaited its repair. */
   REPAIRED_BEHIND_THE_CURSOR,
+  /** Only the leaf that published it still has it, and has not got the right to do so back. */
+  RIGHT_TO_PUBLISH_WITHDRAWN,
   /** Only the leaf that published it has ever had it, and its hubs refused it five times. */
   DEAD_LETTER,
   REPEATED_AFTER_DESTRUCTION,

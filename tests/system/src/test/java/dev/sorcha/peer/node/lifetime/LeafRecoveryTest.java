@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.health.TopicFacts;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.sim.world.WireSize;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,27 @@ final class LeafRecoveryTest {
               IntStream.rangeClosed(0, 10).mapToObj(Integer::toString).toList());
       assertThat(unrecovered(survivor)).isEmpty();
       // The audit needs a second member that takes the hub's transactions into custody.
+      script.start();
+    });
+  }
+
+  @Test
+  void saleStaysAtItsShopIfTheRightToPublishItNeverReturns() {
+    live((script, survivor, lost, shop) -> {
+      script.stop(survivor);
+      script.publish(shop, 1);
+      script.pass(Script.EVICTION);
+      script.stop(lost);
+      script.lifetime.world.remove(lost);
+      LeafRights before = shop.rights.now();
+      script.lifetime.world.leaves.change(
+          shop, before.with(LeafRights.Kind.PUBLISH, List.of("orders")).after(before));
+
+      script.restart(survivor);
+      script.pass(Duration.ofMinutes(1));
+
+      assertThat(deliveries(script, survivor)).containsExactly("0");
+      assertThat(unrecovered(survivor)).hasSize(1);
       script.start();
     });
   }

@@ -104,6 +104,9 @@ final class LossCauses {
 
   private Optional<Cause> obstacle(Node node, Chance chance) {
     Copy copy = chance.copy();
+    if (copy.node.isLeaf && !copy.node.rights.mayPublishSince(now(), copy.tracked)) {
+      return Optional.of(Cause.RIGHT_TO_PUBLISH_WITHDRAWN);
+    }
     if (copy.node.isLeaf
         && world
             .messaging

@@ -25,7 +25,8 @@ final class RecoveryCheck {
       Tracked tracked = envelope.tracked;
       if (leaf.isLeaf
           && world.holdings.holds(leaf, tracked)
-          && !tracked.deadLetterAt.contains(leaf)) {
+          && !tracked.deadLetterAt.contains(leaf)
+          && leaf.rights.mayPublishSince(world.simulation.nanos(), tracked)) {
         world.hubs().stream()
             .filter(hub -> world.network.areLinked(leaf, hub, Scenario.READER_WAIT))
             .filter(hub -> !hub.history.hasStanding(tracked) && !predates(envelope, hub))
