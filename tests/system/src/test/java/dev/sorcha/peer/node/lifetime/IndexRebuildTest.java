@@ -87,6 +87,30 @@ final class IndexRebuildTest {
     assertThat(transcript.broken()).as(transcript::toString).isEmpty();
   }
 
+  @Test
+  void rebuildOfARunningNodeMayTellOfWhatWasPrunedLongAgo() {
+    Transcript transcript =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node mill = script.start();
+              Node shop = script.start();
+              script.importHistory(140, shop);
+              script.publish(mill, 3);
+              script.restart(shop);
+              script.pass(Script.EXCHANGE);
+
+              script.lifetime.world.messaging.indexOf(shop).onIndexLost();
+              script.pass(Duration.ZERO);
+              damageEntries(shop);
+              assertThatExceptionOfType(ApiException.class)
+                  .isThrownBy(() -> readAll(shop.running().orElseThrow()));
+              script.pass(Script.EXCHANGE);
+            });
+    assertThat(transcript.broken()).as(transcript::toString).isEmpty();
+  }
+
   private static void damageEntries(Node node) {
     try (Connection on = Database.connect(node.disk.folder.resolve(FileNames.TOPICS), false)) {
       Sql.execute(on, "UPDATE entries SET received_at = received_at + 1");

@@ -108,7 +108,7 @@ final class IndexRecord {
   private long checkedAt;
   private boolean canSave = true;
 
-  /** When the log last could not be flushed, or had a record that awaited its repair. */
+  /** When the log last could not be flushed or awaited a repair, or the index was found lost. */
   private long hinderedAt;
 
   /** What the log had before this time is indexed, and saved unless it is replayable. */
@@ -171,6 +171,7 @@ final class IndexRecord {
     losses++;
     isRebuilding = true;
     savedUntil = -1;
+    hinderedAt = now();
     undoUnsaved(MessageExcuse.REPEATED_BY_A_NEW_INDEX);
     holes.onIndexLost();
   }
