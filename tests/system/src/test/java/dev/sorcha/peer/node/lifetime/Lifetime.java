@@ -260,6 +260,10 @@ final class Lifetime {
         world.transcript.violated(
             Promise.NODES_WORK, "no leaf has a hub, or the operator's commands keep failing");
       }
+      if (tick > TICKS_PER_ROUND) {
+        // A leaf may have yet to complete a change of its key.
+        memberChanges.ifPresent(MemberChanges::maintain);
+      }
       faults.recover();
       days.tick();
       world.messaging.tick();
