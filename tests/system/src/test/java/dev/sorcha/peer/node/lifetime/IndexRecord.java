@@ -143,6 +143,10 @@ final class IndexRecord {
     return latest.keySet().stream();
   }
 
+  boolean wasHinderedWithin(Duration time) {
+    return world.simulation.since(hinderedAt).compareTo(time) < 0;
+  }
+
   boolean hasLogAddedAGapSince(long nanos) {
     return gapAddedAt > nanos;
   }

@@ -57,7 +57,9 @@ final class LeafChecks {
     // No date decides whether a leaf that keeps up with its hub gets a new message.
     boolean isNew = world.simulation.since(envelope.signedAt).compareTo(CALM_TIME) < 0;
     boolean isLacking = isNew ? lacksAtAnyAge(leaf, hub, envelope) : lacks(leaf, hub, envelope);
-    if (isLacking && areCalm(leaf, hub, calm) && !isLineTaken) {
+    // An index that waits for a repair serves no leaf.
+    boolean awaitsRepair = world.messaging.indexOf(hub).wasHinderedWithin(SPREAD_TIME);
+    if (isLacking && areCalm(leaf, hub, calm) && !isLineTaken && !awaitsRepair) {
       world.transcript.violated(
           Promise.SPREADS_AT_ONCE,
           "%s lacks %s, which %s delivered %s ago",
