@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import dev.sorcha.peer.node.lifetime.Holdings.Fate;
@@ -89,6 +90,10 @@ final class GapCauses {
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.TransactionsLost lost)) {
         onLoss(run, lost);
+      } else if (effect instanceof Effect.Publish(NodeEvent.PeerUp _)
+          && input instanceof Input.TimerFired(Timer.HelloExpired _)) {
+        // A link without a hello is taken for a peer without a log, which cannot end an absence.
+        justified.add(new Justified(run.node, run.node, run.store.lastSequence(), now()));
       }
     }
   }

@@ -49,6 +49,21 @@ final class OfflineBacklogTest {
   }
 
   @Test
+  void longAbsenceThatEndsWithALinkWithoutAHelloIsAPossibleGap() {
+    Script.check(script -> {
+      script.start();
+      Node absent = script.start();
+      script.cutOff(absent);
+      script.restartWithClock(absent, Duration.ofHours(14));
+
+      script.linkWithoutHello(absent);
+
+      assertThat(absent.running().orElseThrow().store.gaps().all()).hasSize(1);
+      script.reconnect(absent);
+    });
+  }
+
+  @Test
   void replayToALegacyPeerDoesNotOvertakeABacklogOnDisk() {
     Script.check(script -> {
       Node hub = script.start();
