@@ -271,7 +271,7 @@ final class HoleCauses {
         && copies.stream().skip(1).allMatch(world.lossCauses::hasReturned);
   }
 
-  private boolean followsAHole(SignedEnvelope envelope) {
+  boolean followsAHole(SignedEnvelope envelope) {
     return envelope.ancestors().anyMatch(it -> !isInTheLog(it) && !index.hasStanding(it));
   }
 

@@ -132,6 +132,23 @@ final class LeafPositionsTest {
   }
 
   @Test
+  void messageWaitsForAnEarlierOneThatItsLeafMayNoLongerReceive() {
+    live((script, hub, shop) -> {
+      script.stop(shop);
+      script.publish(hub, 2);
+      grant(script, shop, "orders");
+      script.restart(shop);
+      script.pass(Script.EXCHANGE);
+
+      script.importOld(shop, hub, script.envelopes().subList(1, 2));
+      script.pass(Script.EXCHANGE);
+
+      assertThat(shop.history.hasStanding(script.envelopes().getLast())).isTrue();
+      expect(script, shop, 0);
+    });
+  }
+
+  @Test
   void grantThatIsDatedTooLateBringsNoEarlierMessages() {
     live((script, hub, shop) -> {
       script.publish(hub, "orders", 0);

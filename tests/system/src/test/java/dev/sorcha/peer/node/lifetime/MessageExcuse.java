@@ -17,6 +17,8 @@ enum MessageExcuse {
   AWAITS_A_LOST_ORIGIN,
   /** It waits for an earlier one, and the neighbour that had passed both has lost that index. */
   AWAITS_A_WITNESS,
+  /** It waits at a leaf for an earlier one, which that leaf may no longer receive. */
+  RIGHT_TO_RECEIVE_WITHDRAWN,
   /** Its origin is gone, and a restore has taken the last record of its admission. */
   ADMISSION_LOST,
 

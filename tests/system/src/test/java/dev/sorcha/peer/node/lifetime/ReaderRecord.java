@@ -293,6 +293,11 @@ final class ReaderRecord {
     if (!index.hasStanding(envelope) && index.holes.awaitsAWitness(envelope)) {
       return Optional.of(MessageExcuse.AWAITS_A_WITNESS);
     }
+    if (!node.isOwed(tracked)
+        && !index.hasStanding(envelope)
+        && index.holes.followsAHole(envelope)) {
+      return Optional.of(MessageExcuse.RIGHT_TO_RECEIVE_WITHDRAWN);
+    }
     boolean isTold =
         world.holdings.copies(node, tracked).stream().anyMatch(it -> it.endedAt <= toldAt)
             || inGaps.contains(envelope)
