@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -29,6 +30,22 @@ final class MissingCopiesTest {
       world.simulation.run(Duration.ofMillis(10));
 
       world.ledger.acknowledged(holder, sender, tracked.id());
+    });
+  }
+
+  @Test
+  void fetchOfANodeThatPollsCountsAsItsCopy() {
+    Script.check(script -> {
+      Node sender = script.start();
+      script.lifetime.world.network.refusesDial =
+          (node, dial) -> node == sender || dial.opensLink() || dial.transport() != Protocol.REST;
+      script.start();
+      script.pass(Script.EXCHANGE);
+
+      script.submit(sender, 1);
+      script.pass(Script.EXCHANGE);
+
+      script.expectEmptyOutbox(sender);
     });
   }
 
