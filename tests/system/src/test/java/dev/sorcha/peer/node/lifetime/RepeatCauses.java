@@ -176,7 +176,7 @@ final class RepeatCauses {
    * that reserve, but here it can take all of it.
    */
   private boolean seemsRemembered(Node sender, Node other, NodeHistory.Entry earlier) {
-    long beyond = other.history.bySequence.size() - earlier.position - scenario.idsOf(other);
+    long beyond = (long) other.history.bySequence.size() - earlier.position - scenario.idsOf(other);
     long lag =
         holdings.copies(earlier.tracked).stream()
             .mapToLong(it -> storedBetween(other, earlier.storedAt, it.storedAt))
