@@ -219,6 +219,18 @@ final class MessageOrderTest {
   }
 
   @Test
+  void restoredOriginThatCountsFewerSetbacksWaitsForItsPreviousEpoch() throws Exception {
+    admitNewKey();
+    long now = node.born;
+    node.arrive(MILL, new EnvelopeHeader("stock", 1, 1, 0, 0, now, 0, 2));
+
+    node.arrive(NEW_KEY, new EnvelopeHeader("stock", 3, 1, 2, 1, now + 2, now + 1, 0));
+    node.arrive(MILL, new EnvelopeHeader("stock", 2, 1, 1, 1, now + 1, now, 0));
+
+    assertThat(node.delivered()).containsExactly("1:1", "2:1", "3:1");
+  }
+
+  @Test
   void epochFromAfterASetbackOfTheClockIsNotReportedAsPassed() throws Exception {
     node.arrive("1:1");
     var before = new StreamMark(MILL.id(), "stock", 7, 0, node.born - YEAR, 1);

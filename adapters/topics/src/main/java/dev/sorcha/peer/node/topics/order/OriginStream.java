@@ -182,10 +182,7 @@ public final class OriginStream {
     List<NumberRange> ranges = new ArrayList<>();
     if (own == null && header.followsEarlierEpoch()) {
       long followed = header.followsEpoch();
-      // A restored origin may follow an epoch that this node has had and forgotten.
-      boolean isForgotten =
-          hasPassed(header.clockSetbacks(), header.previousTime()) && header.time() > head.time();
-      long passed = passedThrough(followed).orElse(isForgotten ? Long.MAX_VALUE : 0);
+      long passed = passedThrough(followed).orElse(followsForgotten(envelope) ? Long.MAX_VALUE : 0);
       if (passed < header.followsNumber()) {
         ranges.add(new NumberRange(followed, passed + 1, header.followsNumber()));
       }
@@ -195,6 +192,17 @@ public final class OriginStream {
       ranges.add(new NumberRange(header.epoch(), next, header.firstNumber() - 1));
     }
     return ranges;
+  }
+
+  /** A restored origin may follow an epoch that this node has had and forgotten. */
+  private boolean followsForgotten(VerifiedEnvelope envelope) {
+    EnvelopeHeader header = envelope.header();
+    // A restore also takes back the count of setbacks, so a lower one does not show age.
+    int setbacks =
+        isNewest(envelope)
+            ? Math.max(header.clockSetbacks(), head.clockSetbacks())
+            : header.clockSetbacks();
+    return hasPassed(setbacks, header.previousTime()) && header.time() > head.time();
   }
 
   /** Records an envelope. If it is not ready, what it waits for becomes missing. */
