@@ -418,11 +418,18 @@ final class GapCauses {
         .anyMatch(it -> !it.node.isLeaf && it.isPruned() && it.endedAt < hub.history.joinedAt);
   }
 
+  /** Such a log starts a reader afresh, and leaves out what preceded that reader's join. */
+  private boolean hasMetARestoredLog(Node hub) {
+    return world.everyNode.stream()
+        .anyMatch(it -> it != hub && !it.isLeaf && it.history.restoredAt > hub.history.joinedAt);
+  }
+
   /** A hub knows neither the topics nor the dates of the records that it never got. */
   private boolean hasMissedBeforeItsStart(Node hub, Node leaf) {
     return leaf.history.joinedAt < hub.history.joinedAt
         && (missedBeforeItsStart(hub, world.everyNode.getFirst()).findAny().isPresent()
-            || hasJustGotWhatWasPrunedElsewhere(hub))
+            || hasJustGotWhatWasPrunedElsewhere(hub)
+            || hasMetARestoredLog(hub))
         && world.everyNode.stream().noneMatch(older -> vouchesFor(hub, older, leaf));
   }
 

@@ -63,6 +63,20 @@ final class LifetimeTest {
         .isEmpty();
   }
 
+  /** No short script is known for what these lives meet. */
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "900005199, a hub waits for a repair",
+    "900005355, a wrong clock interrupts a change of key",
+    "900006366, a new hub meets a restored log and warns its leaves"
+  })
+  @Tag("system")
+  void judgeAcceptsALifeInWhich(int seed, String situation) {
+    Transcript life = run(seed, Optional.empty());
+
+    assertThat(life.broken()).as(situation).isEmpty();
+  }
+
   @Test
   @Tag("system")
   void aSeedRepeatsItsRun() {

@@ -186,7 +186,7 @@ final class Script {
     return world.messaging.envelopes();
   }
 
-  void changeHub(Node branch, Node hub) {
+  void changeHub(Node branch, @Nullable Node hub) {
     branch.onlyHub = hub;
     world.network.sidesChanged();
   }
