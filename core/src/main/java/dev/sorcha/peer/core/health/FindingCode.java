@@ -659,8 +659,8 @@ public enum FindingCode {
           + " pruned them, has given them up as dead letters, or may no longer publish in their"
           + " topic. Or they are so old that this node cannot tell whether it has had them. The"
           + " finding ends when they arrive, or after a day.",
-      "connect a member that has them, or import its export. Otherwise, check the leaf's rights and"
-          + " its dead letters",
+      "connect a member that has them, or import its export. Otherwise, give the leaf its right"
+          + " back, or retry its dead letters",
       List.of()),
   STREAMS_NEARLY_FULL(
       "topics.streams-nearly-full",

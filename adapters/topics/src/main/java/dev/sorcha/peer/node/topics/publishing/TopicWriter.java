@@ -302,7 +302,7 @@ final class TopicWriter {
       return Optional.of(
           new PublishResult.Refused(
               Report.Refusal.READ_ONLY,
-              "this leaf may not publish in '%s' (allowed: %s); the authority can change that with 'sorcha-peer network rights'"
+              "this leaf may not publish in '%s' (allowed: %s); that can be changed at the authority, with the command 'network rights'"
                   .formatted(
                       topic, rights.publish().isEmpty() ? "no topic" : rights.publishText())));
     }
