@@ -312,6 +312,11 @@ final class Ledger {
             .filter(node::holds)
             .forEach(id -> node.history.savedAt.put(id, simulation.nanos()));
       } else if (effect instanceof Effect.Save(Change.Keep keep)) {
+        if (keep.firstSeen().isEmpty()) {
+          node.history.undated.add(keep.transaction().id());
+        } else {
+          node.history.undated.remove(keep.transaction().id());
+        }
         repeats.onReceived(node, tracked(keep.transaction().id()), keep.from(), simulation.nanos());
       } else if (effect instanceof Effect.Save(Change.Large.Keep keep)) {
         repeats.onReceived(node, tracked(keep.id()), keep.from(), simulation.nanos());

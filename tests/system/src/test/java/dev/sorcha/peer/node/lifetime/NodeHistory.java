@@ -21,6 +21,11 @@ final class NodeHistory {
   /** When each transaction was last stored, or was present when the core asked for it. */
   final Map<TxId, Long> savedAt = new HashMap<>();
 
+  /**
+   * Those that a peer has offered as recent, and that the node therefore dates by their arrival.
+   */
+  final Set<TxId> undated = new HashSet<>();
+
   /** The old transactions that a peer has passed on to this node as recent ones, and why. */
   final Map<Tracked, Cause> takenForRecent = new HashMap<>();
 

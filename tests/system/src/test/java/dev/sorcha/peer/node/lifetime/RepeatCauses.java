@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides whether a node may deliver a transaction again. It may if a fault has destroyed the
@@ -164,10 +165,16 @@ final class RepeatCauses {
         && atSender.storedAt < now - RELAY_TIME.toNanos()
         && sender.history.bySequence.values().stream()
             .filter(it -> Math.abs(it.position - atSender.position) < scenario.pageRecords())
-            .anyMatch(it ->
-                isFar(
-                    storedBetween(
-                        other, earlier.storedAt, holdings.copies(it.tracked).getFirst().storedAt)));
+            .anyMatch(
+                it -> isFar(storedBetween(other, earlier.storedAt, dateAt(sender, it, earlier))));
+  }
+
+  /** A neighbour without a date excuses only a record that has one, so lost dates still show. */
+  private long dateAt(Node node, NodeHistory.Entry neighbour, NodeHistory.Entry record) {
+    Set<TxId> undated = node.history.undated;
+    return undated.contains(neighbour.tracked.id()) && !undated.contains(record.tracked.id())
+        ? neighbour.storedAt
+        : holdings.copies(neighbour.tracked).getFirst().storedAt;
   }
 
   /**
