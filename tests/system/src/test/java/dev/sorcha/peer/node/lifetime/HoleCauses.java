@@ -95,13 +95,23 @@ final class HoleCauses {
             placement.beganEarlier()
                 || (earlier.header.epoch() != next.header.epoch()
                     && !placement.missing().isEmpty());
-        if (!isNamed && !isImplied && lossHere(earlier).isEmpty()) {
+        if (!isNamed
+            && !isImplied
+            && lossHere(earlier).isEmpty()
+            && !isHiddenByDamage(earlier, next)) {
           violated(Promise.ORDER_IS_KEPT, earlier, "is passed over in silence by " + next);
         }
       } else if (!mayBeAbandoned(earlier, next)) {
         violated(Promise.ORDER_IS_KEPT, earlier, "is not among the predecessors of " + next);
       }
     }
+  }
+
+  /** The envelope that gave an earlier one up may be destroyed before its place can be read. */
+  private boolean isHiddenByDamage(SignedEnvelope earlier, SignedEnvelope next) {
+    return world.messaging.before(next).stream()
+        .filter(it -> it != earlier && it.follows(earlier) && index.slotOf(it).isEmpty())
+        .anyMatch(it -> world.holdings.wasDestroyed(node, it.tracked));
   }
 
   private void giveUp(SignedEnvelope lacking, SignedEnvelope next, Placement placement) {

@@ -69,7 +69,8 @@ final class LifetimeTest {
     "900005199, a hub waits for a repair",
     "900005355, a wrong clock interrupts a change of key",
     "900006366, a new hub meets a restored log and warns its leaves",
-    "900006477, a late record shares a page with one that was offered as recent"
+    "900006477, a late record shares a page with one that was offered as recent",
+    "900006655, the first message that a newcomer has of a stream is destroyed"
   })
   @Tag("system")
   void judgeAcceptsALifeInWhich(int seed, String situation) {
