@@ -125,7 +125,7 @@ final class ChunkIntake {
     // A late chunk may have been requested from another source meanwhile.
     transfer.sources.values().forEach(other -> other.asked.remove(chunkIndex));
     source.since = now;
-    source.hasDenied = false;
+    source.denials = 0;
     announcers.onServed(source.peer);
     if (!transfer.wants(chunkIndex, chunk.size())) {
       return List.of();
@@ -163,7 +163,7 @@ final class ChunkIntake {
   void onLacks(Transfer transfer, PeerId from, String why, Instant now, Effects out) {
     Source source = transfer.sources.get(from);
     if (source != null && source.isBusy()) {
-      source.hasDenied = true;
+      source.denials++;
       fail(transfer, source, why, now, out);
     }
   }

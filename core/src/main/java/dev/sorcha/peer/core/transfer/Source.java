@@ -46,8 +46,8 @@ final class Source {
   /** Whether the peer has sent the manifest in force. It answers for that even after a failure. */
   boolean hasVouched;
 
-  /** Whether the peer has said that it lacks the body, and has sent no chunk since. */
-  boolean hasDenied;
+  /** How often the peer has said that it lacks the body since its last chunk. */
+  int denials;
 
   /** Number of chunks received from this peer. */
   int sent;
@@ -79,7 +79,7 @@ final class Source {
 
   /** Whether it waits for its turn or serves. Asking it again after a denial shows neither. */
   boolean isWorking() {
-    return standing == Standing.NEW || (standing != Standing.FAILED && !hasDenied);
+    return standing == Standing.NEW || (standing != Standing.FAILED && denials == 0);
   }
 
   /** Whether an answer is awaited. */

@@ -498,6 +498,16 @@ public final class Transfers {
         : transfer.keeping || hasWorkingSource(transfer);
   }
 
+  /**
+   * Whether a peer has denied a body again after a pause. One denial proves little, because a busy
+   * peer gives the same response.
+   */
+  public boolean isDeniedBy(PeerId peer, TxId id) {
+    Transfer transfer = transfers.get(id);
+    Source source = transfer == null ? null : transfer.sources.get(peer);
+    return source != null && source.denials > 1;
+  }
+
   /** Whether a peer is asked for the body, or will be after a pause. */
   public boolean hasSource(TxId id) {
     Transfer transfer = transfers.get(id);

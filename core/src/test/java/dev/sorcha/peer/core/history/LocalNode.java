@@ -17,6 +17,7 @@ public final class LocalNode implements LogReader.Local {
   public final List<Transaction> saved = new ArrayList<>();
   public final List<TxId> withGossip = new ArrayList<>();
   public Predicate<TxId> isArriving = withGossip::contains;
+  public Predicate<TxId> isDenied = _ -> false;
   public Predicate<PeerId> isMember = _ -> true;
   long maxBytes = 10 << 20;
   public long arrivedBytes;
@@ -30,6 +31,11 @@ public final class LocalNode implements LogReader.Local {
   @Override
   public boolean isArriving(PeerId from, Announcement what) {
     return isArriving.test(what.id());
+  }
+
+  @Override
+  public boolean isDenied(PeerId from, Announcement what) {
+    return isDenied.test(what.id());
   }
 
   @Override

@@ -166,6 +166,22 @@ final class TransfersTest {
   }
 
   @Test
+  void bodyCountsAsDeniedFromTheSecondDenialUntilAChunkArrives() {
+    announced(A, body);
+    then(out -> transfers.onLacks(A, body.id(), "does not have it", now, out));
+    assertThat(transfers.isDeniedBy(A, body.id())).as("perhaps only busy").isFalse();
+
+    passes(TransferConfig.DEFAULT.rest().plusSeconds(1));
+    then(out -> transfers.onLacks(A, body.id(), "does not have it", now, out));
+    assertThat(transfers.isDeniedBy(A, body.id())).isTrue();
+
+    passes(TransferConfig.DEFAULT.rest().plusSeconds(1));
+    says(A, Pieces.manifest(body));
+    sends(A, 0, Pieces.of(body, 0));
+    assertThat(transfers.isDeniedBy(A, body.id())).isFalse();
+  }
+
+  @Test
   void fetchesFromSeveralPeersWithoutDuplicates() {
     announced(A, body);
     announced(B, body);

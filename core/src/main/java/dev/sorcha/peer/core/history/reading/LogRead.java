@@ -388,6 +388,7 @@ final class LogRead {
 
   /** Asks again for what neither gossip nor the neighbour's outbox has brought, or gives it up. */
   void onTick(Instant now, Effects out) {
+    giveUpDenied();
     Duration pause = Duration.ofSeconds(1L << Math.min(retries, MAX_DOUBLINGS));
     if (Times.later(progressAt, retriedAt).plus(pause).isAfter(now)) {
       return;
@@ -418,6 +419,22 @@ final class LogRead {
         }
       }
       local.fetch(peer, again, now, out);
+    }
+  }
+
+  /**
+   * A large body that the neighbour has pruned since it listed it must not hold up the rest of the
+   * log, which is pruned next. A retry waits, because the denials may precede a repair.
+   */
+  private void giveUpDenied() {
+    for (ReadPage page : pages) {
+      for (Announcement what : page.in(ReadPage.State.AWAITED)) {
+        if (page.retried().isEmpty()
+            && local.isDenied(peer, what)
+            && !local.isArriving(peer, what)) {
+          page.giveUp(what.id());
+        }
+      }
     }
   }
 

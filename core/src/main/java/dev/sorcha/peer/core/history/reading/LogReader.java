@@ -47,6 +47,9 @@ public final class LogReader implements NeighbourLogs {
     /** Whether gossip is fetching or saving a transaction of a peer's log, or has it in line. */
     boolean isArriving(PeerId from, Announcement what);
 
+    /** Whether a peer keeps answering that it lacks a large body which its log has listed. */
+    boolean isDenied(PeerId from, Announcement what);
+
     /** The bytes of a large body that are here while the rest is not. */
     long arrivedBytes(Announcement what);
 

@@ -167,6 +167,11 @@ final class LogReading implements LogReader.Local {
   }
 
   @Override
+  public boolean isDenied(PeerId from, Announcement what) {
+    return large.transfers().isDeniedBy(from, what.id());
+  }
+
+  @Override
   public long arrivedBytes(Announcement what) {
     return what.sizeBytes() > Frame.MAX_WHOLE
         ? large.transfers().arriving(what.id()).map(Report.Arriving::bytes).orElse(0L)

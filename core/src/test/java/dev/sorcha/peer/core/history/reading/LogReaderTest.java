@@ -296,6 +296,20 @@ final class LogReaderTest {
     assertThat(node.withGossip).containsExactly(BODY.id());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void largeBodyThatItsLogKeepsDenyingIsGivenUpAtOnceUnlessAnotherPeerSendsIt(boolean isSent) {
+    link(HUB);
+    page(HUB, List.of(new Announcement(BODY.id(), Frame.MAX_WHOLE + 1)), List.of());
+    pass(65);
+
+    node.isDenied = _ -> true;
+    node.isArriving = _ -> isSent;
+    pass(5);
+
+    assertThat(losses()).hasSize(isSent ? 0 : 1);
+  }
+
   @Test
   void idsAreKeptWhileTheFirstPageOfABacklogIsStillOpen() {
     link(HUB);
