@@ -80,7 +80,7 @@ final class BadDays {
 
   private void lose(Node hub, Plan plan) {
     strike(hub, plan, () -> faults.loseForGood(hub));
-    plan.then(() -> reconfigureStrandedLeaves(hub));
+    plan.then(this::reconfigureStrandedLeaves);
     plan.pause(0, 20);
     boolean isRemoved = memberChanges.isPresent() && usually();
     if (isRemoved) {
@@ -92,19 +92,21 @@ final class BadDays {
     }
   }
 
-  /**
-   * A hub that never met a survivor could name none, so the operator restarts its leaves with their
-   * addresses.
-   */
-  private void reconfigureStrandedLeaves(Node lost) {
-    if (world.hubs().stream().noneMatch(world.messaging.indexOf(lost).holes::hasHeardFrom)) {
-      for (NodeRun run : List.copyOf(world.running())) {
-        if (run.node.isLeaf && run.isAlive()) {
-          faults.switchOff(run);
-          faults.startSoon(run.node);
-        }
+  /** The operator restarts a leaf that can know no surviving hub with their addresses. */
+  private void reconfigureStrandedLeaves() {
+    for (NodeRun run : List.copyOf(world.running())) {
+      Node leaf = run.node;
+      if (leaf.isLeaf && run.isAlive() && world.hubs().stream().noneMatch(it -> knows(leaf, it))) {
+        faults.switchOff(run);
+        faults.startSoon(leaf);
       }
     }
+  }
+
+  /** A hub names only the peers that it reaches at the moment. */
+  private boolean knows(Node leaf, Node hub) {
+    return world.contacts.met(leaf, hub, 0, world.simulation.nanos())
+        || world.everyNode.stream().anyMatch(it -> world.contacts.metBoth(it, leaf, hub));
   }
 
   /** Usually, all other members are off beforehand, so that the hub has the only copies. */

@@ -63,6 +63,11 @@ final class Contacts {
     return between(one, other).stream().anyMatch(it -> it.until() > from && it.from() < until);
   }
 
+  /** Whether a node was ever in contact with two others at the same time. */
+  boolean metBoth(Node node, Node one, Node other) {
+    return between(node, one).stream().anyMatch(it -> met(node, other, it.from(), it.until()));
+  }
+
   /**
    * Whether a member is gone, a node has returned to a backup from before its admission, and no
    * other remaining node had any contact in between.

@@ -139,10 +139,7 @@ final class GapCauses {
                     log,
                     world.leaves.knownAt(log, node).hasGrownSince(knownUntil) ? -1 : knownUntil)
                 : Optional.of("the log is younger")
-                    .filter(_ ->
-                        knownUntil < 0
-                            && lost.count() == 0
-                            && missedBeforeItsStart(log, node).findAny().isPresent()))
+                    .filter(_ -> knownUntil < 0 && lost.count() == 0 && hasPassedOver(log, node)))
         .or(() ->
             justified.stream()
                 .filter(it -> it.node() != node && !it.node().isLeaf && mayPassOn(it, log, lost))
@@ -402,6 +399,16 @@ final class GapCauses {
         .filter(it ->
             it.acceptedAt >= older.history.joinedAt && it.acceptedAt < younger.history.joinedAt)
         .filter(it -> !younger.history.hasStanding(it) || wasGoneFromANeighbour(younger, it));
+  }
+
+  /** A newcomer also passes over what it has, if it can no longer compare a log with its own. */
+  private boolean hasPassedOver(Node younger, Node older) {
+    return missedBeforeItsStart(younger, older).findAny().isPresent()
+        || (older.history.joinedAt < younger.history.joinedAt
+            && world.everyNode.stream()
+                .filter(it -> !it.isLeaf && it.history.joinedAt < younger.history.joinedAt)
+                .filter(it -> world.contacts.met(younger, it, 0, now()))
+                .anyMatch(it -> hasFilledItsMemoryBeforeReading(younger, it)));
   }
 
   private boolean wasGoneFromANeighbour(Node younger, Tracked tracked) {

@@ -47,10 +47,6 @@ final class HoleCauses {
     heardAt.put(neighbour, world.simulation.nanos());
   }
 
-  boolean hasHeardFrom(Node neighbour) {
-    return heardAt.containsKey(neighbour);
-  }
-
   void onIndexLost() {
     indexLostAt = world.simulation.nanos();
   }
