@@ -72,7 +72,8 @@ final class LifetimeTest {
     "900006477, a late record shares a page with one that was offered as recent",
     "900006655, the first message that a newcomer has of a stream is destroyed",
     "900006894, a leaf is linked to its hub only while the other hub is off",
-    "900007014, a new hub has filled its memory before it reads a second log"
+    "900007014, a new hub has filled its memory before it reads a second log",
+    "900008036, a newcomer finds a long-queued transaction early in one log and late in another"
   })
   @Tag("system")
   void judgeAcceptsALifeInWhich(int seed, String situation) {

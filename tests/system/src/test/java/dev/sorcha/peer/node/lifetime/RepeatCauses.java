@@ -84,6 +84,7 @@ final class RepeatCauses {
     }
     if (isFarBehind(sender, other, earlier, now - RELAY_TIME.toNanos())
         || wasOvertakenOnItsWay(sender, other, earlier)
+        || waitedInAnOutbox(sender, other, earlier.tracked)
         || sharesAPageWithRecentOnes(sender, other, earlier, now)
         || seemsRemembered(sender, other, earlier)) {
       return Optional.of(Cause.REPEATED_BY_A_LATE_RELAY);
@@ -152,6 +153,15 @@ final class RepeatCauses {
         && earlier.tracked.transaction.size() > Frame.MAX_WHOLE
         && atSender != null
         && isFar(storedBetween(other, earlier.storedAt, atSender.storedAt));
+  }
+
+  /**
+   * The origin dates a transaction by its submission, and all others by its arrival. A newcomer
+   * that reads both logs can forget the first record before it comes to the second.
+   */
+  private boolean waitedInAnOutbox(Node sender, Node newcomer, Tracked tracked) {
+    return tracked.leftOutboxAt < newcomer.history.joinedAt
+        && isFar(storedBetween(sender, tracked.acceptedAt, tracked.leftOutboxAt));
   }
 
   /**
