@@ -43,6 +43,16 @@ final class ReconnectingCommandsIT {
   }
 
   @Test
+  void watchReportsAGapOnceAndWithoutWaitingForATransaction() {
+    String gap = "event: gap\ndata: {\"after\":7,\"through\":7,\"cause\":\"absent\"}\n\n";
+    List<String> queries = script(STREAM, answer(gap), answer(gap), refusal(500, "INTERNAL"));
+
+    assertThat(run("", "watch --after 7").err())
+        .containsOnlyOnce("transactions after sequence 7 may be missing (cause: absent)");
+    assertThat(queries).allMatch(it -> it.contains("gaps=true"));
+  }
+
+  @Test
   void watchStopsAtADefectOfTheNode() {
     script(STREAM, delivery(1, "a", 0), refusal(500, "INTERNAL"));
 

@@ -63,6 +63,9 @@ public final class WatchCommand extends NodeCommand {
 
   private @Nullable StoredTransactions stored;
 
+  /** Each new stream repeats a gap, and so does the next delivery. */
+  private @Nullable GapJson reportedGap;
+
   @Option(
       names = "--after",
       paramLabel = "N",
@@ -177,7 +180,7 @@ public final class WatchCommand extends NodeCommand {
     @Override
     public EventStream open(NodeClient client, String parameters)
         throws NodeUnreachable, ApiProblem {
-      String query = parameters.substring(1) + (table == null ? "" : StoredTransactions.PREVIEWS);
+      String query = "gaps=true" + parameters + (table == null ? "" : StoredTransactions.PREVIEWS);
       EventStream stream =
           new EventStream(client.deliveries("/api/v1/transactions/stream?" + query));
       boolean isFirst = stored == null;
@@ -203,19 +206,28 @@ public final class WatchCommand extends NodeCommand {
         throws CommandFailed, NodeUnreachable, ApiProblem {
       return print(client, row);
     }
+
+    @Override
+    public void showGap(EventStream.Event event) {
+      reportGap(event.parse(GapJson.class).value());
+    }
+  }
+
+  private void reportGap(@Nullable GapJson gap) {
+    if (gap != null && !gap.equals(reportedGap)) {
+      reportedGap = gap;
+      console()
+          .say(
+              "transactions after sequence %d may be missing (cause: %s)"
+                  .formatted(gap.after(), Cells.text(gap.cause())));
+    }
   }
 
   /** Prints a delivery. Returns false for an unwanted envelope. */
   private boolean print(NodeClient client, DeliveryJson.Row data)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     TxId id = TxId.parse(data.hash());
-    GapJson gap = data.gap();
-    if (gap != null) {
-      console()
-          .say(
-              "transactions after sequence %d may be missing (cause: %s)"
-                  .formatted(gap.after(), Cells.text(gap.cause())));
-    }
+    reportGap(data.gap());
     if (noEnvelopes && isEnvelope(data)) {
       return false;
     }
