@@ -526,8 +526,8 @@ public enum FindingCode {
       "A peer's log listed them, but they are damaged there, or were pruned or withdrawn during the"
           + " read. The node keeps asking for them. Those from before it joined are not reported"
           + " to applications as a gap.",
-      "check the health of the named peer; if it reports storage.damaged, start a member"
-          + " that has the transactions, or import its export there",
+      "start a member that has the transactions; if the named peer reports storage.damaged, you"
+          + " can also import an export there, and otherwise it has probably pruned them",
       List.of()),
   HUBS_STALE(
       "history.stale",

@@ -54,8 +54,8 @@ public final class HistoryState {
   private OptionalInstant nextSave = OptionalInstant.NONE;
   private boolean isDirty;
 
-  /** Whether a search has begun whose IDs the store does not yet keep. Implies {@code isDirty}. */
-  private boolean hasNewSearch;
+  /** Whether a change must not wait for the next regular save. Implies {@code isDirty}. */
+  private boolean isUrgent;
 
   // These two go to the store with the next save.
   private boolean hasFetchedOld;
@@ -185,18 +185,23 @@ public final class HistoryState {
     nextSave = OptionalInstant.NONE;
   }
 
-  /** A log has shown that this node may have missed transactions. */
+  /**
+   * A log has shown that this node may have missed transactions. A new search asks as far back as
+   * this node remembers now, and what it fetches would displace those IDs before the next save.
+   */
   public void onShortfall(Instant now) {
-    hasNewSearch |= searches.isEmpty();
+    isUrgent |= searches.isEmpty();
     searches.onShortfall(memory, times.completeUntil(), now);
   }
 
-  /**
-   * Saves at once if a search has begun. It asks as far back as this node remembers now, and what
-   * it fetches would displace those IDs before the next regular save.
-   */
-  public void saveNewSearch(Instant now, Effects out) {
-    if (hasNewSearch) {
+  /** A loss was recorded and reported, and a restart must not take its warning away. */
+  public void onLossReported() {
+    isUrgent = true;
+  }
+
+  /** Saves at once after a new search or loss. */
+  public void saveIfUrgent(Instant now, Effects out) {
+    if (isUrgent) {
       nextSave = OptionalInstant.NONE;
       save(now, out);
     }
@@ -245,7 +250,7 @@ public final class HistoryState {
       holdsIds |= state.idHolds().keepsSince().isPresent();
       out.history(new Effect.SaveCatchUp(state, hasFetchedOld, holdsIds || cursors.hasStale()));
       holdsIds = false;
-      hasNewSearch = false;
+      isUrgent = false;
       isDirty = false;
       hasFetchedOld = false;
     }
@@ -265,7 +270,7 @@ public final class HistoryState {
   public void checkInvariants() {
     cursors.checkInvariants();
     times.checkInvariants();
-    Check.invariant(isDirty || !hasNewSearch, "a new search is due to be saved");
+    Check.invariant(isDirty || !isUrgent, "an urgent change is due to be saved");
     Check.invariant(!hasFetchedOld || ownEnds.isEmpty(), "no noted end precedes an old record");
     Check.invariant(
         holds.readers().size() <= CatchUpState.MAX_ROWS && losses.all().size() <= Loss.MAX,

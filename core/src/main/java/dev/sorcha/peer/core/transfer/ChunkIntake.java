@@ -162,9 +162,14 @@ final class ChunkIntake {
   /** A peer does not serve the body at present. */
   void onLacks(Transfer transfer, PeerId from, String why, Instant now, Effects out) {
     Source source = transfer.sources.get(from);
-    if (source != null && source.isBusy()) {
-      source.denials++;
-      fail(transfer, source, why, now, out);
+    if (source == null || !source.isBusy()) {
+      return;
+    }
+    source.denials++;
+    pause(source, now);
+    // The source is asked again after each pause, which would crowd out all other events.
+    if (source.denials == 1) {
+      transfer.leftBy(from, why, out);
     }
   }
 
@@ -183,11 +188,15 @@ final class ChunkIntake {
 
   /** A source failed to serve: it pauses, and the others continue. */
   void fail(Transfer transfer, Source source, String why, Instant now, Effects out) {
+    pause(source, now);
+    transfer.leftBy(source.peer, why, out);
+  }
+
+  private void pause(Source source, Instant now) {
     source.asked.clear();
     source.standing = Source.Standing.FAILED;
     source.since = now;
     announcers.onNotServed(source.peer);
-    transfer.leftBy(source.peer, why, out);
     requests.look();
   }
 }

@@ -182,6 +182,17 @@ final class TransfersTest {
   }
 
   @Test
+  void peerThatKeepsDenyingABodyCausesOneEvent() {
+    announced(A, body);
+    for (int i = 0; i < 3; i++) {
+      then(out -> transfers.onLacks(A, body.id(), "does not have it", now, out));
+      passes(TransferConfig.DEFAULT.rest().plusSeconds(1));
+    }
+
+    assertThat(events(NodeEvent.TransferMoved.class, written)).hasSize(1);
+  }
+
+  @Test
   void fetchesFromSeveralPeersWithoutDuplicates() {
     announced(A, body);
     announced(B, body);

@@ -134,6 +134,7 @@ final class LossDetector {
       state.losses().record(loss, now, false);
       state.losses().awaitRepair(loss, lost.ids());
       state.searches().onLost(loss, shortfall.since());
+      state.onLossReported();
       out.publish(
           new NodeEvent.TransactionsLost(
               loss.source(), loss.count(), !loss.source().equals(source.peer())));

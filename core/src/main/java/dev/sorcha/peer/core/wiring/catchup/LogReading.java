@@ -138,7 +138,7 @@ final class LogReading implements LogReader.Local {
       state.onLogGrown();
       state.save(now, out);
     }
-    state.saveNewSearch(now, out);
+    state.saveIfUrgent(now, out);
   }
 
   private boolean isMeasurementDue() {

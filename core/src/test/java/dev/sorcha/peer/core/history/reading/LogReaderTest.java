@@ -403,6 +403,20 @@ final class LogReaderTest {
   }
 
   @Test
+  void reportedLossIsSavedWithoutWaitingForTheNextRegularSave() {
+    link(HUB);
+    page(HUB, List.of(), List.of(BODY.id()));
+    measure(LogMemory.EMPTY);
+    pass(5);
+
+    state.saveIfUrgent(now, out);
+
+    assertThat(out.written().getLast())
+        .isInstanceOfSatisfying(
+            Effect.SaveCatchUp.class, save -> assertThat(save.state().losses()).hasSize(1));
+  }
+
+  @Test
   void logThatLacksALossDoesNotRecoverItUnderANewKey() {
     link(HUB);
     page(HUB, List.of(), List.of(BODY.id()));
