@@ -163,6 +163,7 @@ final class ReleaseIT {
             "telemetry",
             "test",
             "topics",
+            "values",
             "wire")) {
       for (String end : List.of(".pom", ".jar", "-sources.jar", "-javadoc.jar")) {
         expected.add("sorcha-peer-" + module + "-" + VERSION + end);
