@@ -180,7 +180,8 @@ public final class WatchCommand extends NodeCommand {
     @Override
     public EventStream open(NodeClient client, String parameters)
         throws NodeUnreachable, ApiProblem {
-      String query = "gaps=true" + parameters + (table == null ? "" : StoredTransactions.PREVIEWS);
+      String previews = table == null ? "" : StoredTransactions.PREVIEWS;
+      String query = parameters.substring(1) + previews + "&gaps=true";
       EventStream stream =
           new EventStream(client.deliveries("/api/v1/transactions/stream?" + query));
       boolean isFirst = stored == null;
