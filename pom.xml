@@ -6,7 +6,7 @@
 
   <groupId>dev.sorcha.peer</groupId>
   <artifactId>sorcha-peer</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Sorcha Peer</name>
   <description>A Java implementation of the Sorcha Peer Service, with its clients and its tests.</description>

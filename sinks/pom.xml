@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.sorcha.peer</groupId>
     <artifactId>sorcha-peer</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <!-- A program that writes a node's transactions to files, webhooks, NATS or Kafka. No application needs it as a library. -->

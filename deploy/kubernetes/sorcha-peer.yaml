@@ -9,7 +9,7 @@ metadata:
   labels:
     app.kubernetes.io/name: sorcha-peer
     app.kubernetes.io/instance: sorcha-peer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -46,7 +46,7 @@ metadata:
   labels:
     app.kubernetes.io/name: sorcha-peer
     app.kubernetes.io/instance: sorcha-peer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # Unready pods must not block the drain of a machine. Their outboxes stay on their volumes.
@@ -64,7 +64,7 @@ metadata:
   labels:
     app.kubernetes.io/name: sorcha-peer
     app.kubernetes.io/instance: sorcha-peer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 data:
   peer.yaml: |
     NetworkAddress:
@@ -86,7 +86,7 @@ metadata:
   labels:
     app.kubernetes.io/name: sorcha-peer
     app.kubernetes.io/instance: sorcha-peer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     sorcha-peer-service: peers
 spec:
   clusterIP: None
@@ -111,7 +111,7 @@ metadata:
   labels:
     app.kubernetes.io/name: sorcha-peer
     app.kubernetes.io/instance: sorcha-peer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   selector:
     app.kubernetes.io/name: sorcha-peer
@@ -132,7 +132,7 @@ metadata:
   labels:
     app.kubernetes.io/name: sorcha-peer
     app.kubernetes.io/instance: sorcha-peer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 3
   serviceName: sorcha-peer-peers
@@ -147,10 +147,10 @@ spec:
       labels:
         app.kubernetes.io/name: sorcha-peer
         app.kubernetes.io/instance: sorcha-peer
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
       annotations:
         kubectl.kubernetes.io/default-container: node
-        checksum/config: a5d0b436da9321d0f28d8de02ad416ac9394f871255b97848963005f58bed3fe
+        checksum/config: 48097cfd6598b5c1db61a4e94d0e6a1f86d0ef33a854253197e8da8786d0b6fb
     spec:
       automountServiceAccountToken: false
       # Links would set variables such as SORCHA_PEER_PORT, which look like the node's own.
@@ -178,7 +178,7 @@ spec:
       initContainers:
         - name: suspended
           command: [sh, -c, 'trap "exit 1" TERM; while [ -e "/suspended/$POD_NAME" ]; do sleep 1; done']
-          image: "sorcha-peer:0.5.0"
+          image: "sorcha-peer:0.6.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -207,7 +207,7 @@ spec:
               mountPath: /suspended
       containers:
         - name: node
-          image: "sorcha-peer:0.5.0"
+          image: "sorcha-peer:0.6.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:

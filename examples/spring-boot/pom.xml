@@ -23,7 +23,7 @@
     <dependency>
       <groupId>dev.sorcha.peer</groupId>
       <artifactId>sorcha-peer-client</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
   </dependencies>
 

@@ -6,7 +6,7 @@
   <!-- Without a parent: an importing project would also get the versions of our test libraries. -->
   <groupId>dev.sorcha.peer</groupId>
   <artifactId>sorcha-peer-bom</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Sorcha Peer: versions</name>
   <description>The versions of Sorcha Peer and of the libraries that it was tested with.</description>
