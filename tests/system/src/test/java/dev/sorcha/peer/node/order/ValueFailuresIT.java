@@ -37,8 +37,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Takes tables of values and deadlines through each failure that they are meant to survive. Two
- * hubs of 0.4.0 stand between the origins and their readers. The tests share those hubs, and each
- * has its own members and topics. {@link TableLedger} judges every table that is read.
+ * hubs stand between the origins and their readers. The tests share those hubs, and each has its
+ * own members and topics. {@link TableLedger} judges every table that is read.
  */
 @Tag("system")
 @Tag("random")
@@ -58,7 +58,7 @@ final class ValueFailuresIT {
   private static final int PAGE_BYTES = 4_096;
 
   @TempDir static Path folder;
-  @AutoClose private static ReleasedHubs hubs;
+  @AutoClose private static LaunchedHubs hubs;
   private static int testsBegun;
 
   private final Random random = new Random(Seeds.next(108));
@@ -69,7 +69,7 @@ final class ValueFailuresIT {
 
   @BeforeAll
   static void startHubs() throws Exception {
-    hubs = new ReleasedHubs(folder);
+    hubs = new LaunchedHubs(folder);
     hubs.start();
   }
 
@@ -399,7 +399,7 @@ final class ValueFailuresIT {
   }
 
   @Test
-  void olderHubsCarryTablesAndDeadlinesAndTheirOwnConsumersIgnoreTheDeadlines() throws Exception {
+  void hubsWithoutTablesCarryTablesAndDeadlines() throws Exception {
     TableLedger table = addOrigin("office", NEVER);
     Site ship = addReader("ship", prices);
     Instant past = Instant.now().minusSeconds(random.nextInt(1, 1_000_000));
@@ -416,13 +416,6 @@ final class ValueFailuresIT {
         .map(ValueFailuresIT::withDeadline)
         .containsExactly(
             "close " + past.toEpochMilli() + " true", "open " + future.toEpochMilli(), "report");
-    for (Site hub : List.of(hubs.ofOrigins, hubs.ofReaders)) {
-      assertThat(hub.get("/status").required("version").asString()).isEqualTo("0.4.0");
-      assertThat(hub.storedMessages(commands))
-          .allMatch(message -> message.required("order").asString().equals("next"))
-          .map(ValueFailuresIT::withDeadline)
-          .containsExactly("close", "open", "report");
-    }
   }
 
   private static String withDeadline(JsonNode message) {

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -37,7 +36,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("system")
 final class HaproxyIT {
 
-  private static final String RELEASE = "c589218";
   private static final int LARGE_BYTES = 5_000_000;
   private static final int MAX_BYTES_AT_LEAF = 1_000_000;
 
@@ -124,90 +122,6 @@ final class HaproxyIT {
                 .isEqualTo(expected));
   }
 
-  @ParameterizedTest(name = "the hub is released: {0}")
-  @ValueSource(booleans = {true, false})
-  @Tag("long")
-  void releasedNodeStillUsesPlainRestIfHttp2IsRejected(boolean hubIsReleased) throws Exception {
-    try (Program released = Program.released(RELEASE, folder);
-        Program current = Program.cached(folder)) {
-      Node hub = startHub(hubIsReleased ? released : current);
-      Program ofBranch = hubIsReleased ? current : released;
-      // A released node joins only over HTTP/2, and a released hub admits only over it.
-      String invitation = invitation(hub, "\"name\":\"branch\"");
-      try (EmulatedLine line = lineTo(hub)) {
-        try (FrontServer _ = FrontServer.haproxyWith(folder, door, line.port(), "")) {
-          ofBranch.output("network join --data-dir branch " + invitation);
-        }
-        try (FrontServer _ = haproxy(Obstacle.REJECTS_HTTP2, line)) {
-          Node branch = startBranch(ofBranch, "").awaitReady(1);
-
-          exchange(hub, branch);
-
-          assertThat(hubAt(branch).required("path").asString()).isEqualTo("rest");
-          assertThat(hubAt(branch).path("linked").asBoolean(false)).isFalse();
-        }
-      }
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void branchAndLeafGetEverythingFromAReleasedHubDespiteResets() throws Exception {
-    try (Program released = Program.released(RELEASE, folder);
-        Program current = Program.cached(folder)) {
-      Node hub = startHub(released);
-      try (EmulatedLine line = lineTo(hub);
-          FrontServer _ = haproxy(Obstacle.RESETS, line)) {
-        Node branch = startBranch(current, joining(hub, "\"name\":\"branch\"")).awaitReady(1);
-        Node leaf = current.startNode("leaf", joiningAsLeaf(hub)).awaitReady(1);
-        await().atMost(Program.TIMEOUT).until(() -> findings(branch).contains("proto.links-cut"));
-
-        publishInEveryTopic(hub);
-
-        awaitExactly(leaf, idsOf(hub));
-        awaitExactly(branch, idsOf(hub));
-        exchange(hub, branch);
-      }
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void releasedBranchThatPrefersRestStillExchangesDespiteResets() throws Exception {
-    try (Program released = Program.released(RELEASE, folder);
-        Program current = Program.cached(folder)) {
-      Node hub = startHub(current);
-      try (EmulatedLine line = lineTo(hub);
-          FrontServer _ = haproxy(Obstacle.RESETS, line)) {
-        String settings = unreachable() + "communication: {preferred-protocol: Rest}\n";
-
-        exchange(
-            hub,
-            released
-                .startNodeWith(settings, "branch", 0, joining(hub, "\"name\":\"branch\""))
-                .awaitReady(1));
-      }
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void leafThatPrefersRestIsNotExcludedByAReleasedHub() throws Exception {
-    try (Program released = Program.released(RELEASE, folder);
-        Program current = Program.cached(folder)) {
-      Node hub = startHub(released);
-      try (EmulatedLine line = lineTo(hub);
-          FrontServer _ = FrontServer.haproxyWith(folder, door, line.port(), "")) {
-        String settings = "communication: {preferred-protocol: Rest}\n";
-
-        Node leaf = current.startNodeWith(settings, "leaf", 0, joiningAsLeaf(hub)).awaitReady(1);
-
-        awaitLinked(leaf, "stream out");
-        assertThat(findings(leaf)).noneMatch(code -> code.startsWith("network."));
-      }
-    }
-  }
-
   private Node startHub(Program program) throws Exception {
     program.output("network create acme --name hub --data-dir hub");
     return program.startNodeAdvertising("hub", "127.0.0.1:" + door).awaitReady(1);
@@ -291,23 +205,6 @@ final class HaproxyIT {
     await().atMost(Duration.ofMinutes(5)).until(() -> api.lastSequence(site) >= expected.size());
     api.awaitDeliveries(site, 0, expected);
     assertThat(idsOf(site)).isEqualTo(expected);
-  }
-
-  private void exchange(Node hub, Node branch) throws Exception {
-    await().atMost(Program.TIMEOUT).until(() -> !api.linked(hub).isEmpty());
-    for (int size : new int[] {200, LARGE_BYTES}) {
-      byte[] down = bytes(size);
-      byte[] up = bytes(size);
-      long expected = api.lastSequence(hub) + 2;
-      api.post(hub, "/transactions", down);
-      api.post(branch, "/transactions", up);
-      // A request for bytes that a node lacks would make it fetch them beside the transfer.
-      for (Node node : List.of(hub, branch)) {
-        await().atMost(Program.TIMEOUT).until(() -> api.lastSequence(node) == expected);
-      }
-      api.awaitBytes(branch, down);
-      api.awaitBytes(hub, up);
-    }
   }
 
   private JsonNode hubAt(Node site) throws Exception {

@@ -114,27 +114,6 @@ final class LibraryScenariosIT {
   }
 
   @Test
-  void publishingWorksWithANodeThatHasNoBulkRoute() throws Exception {
-    // The Python package has always needed a node of 0.3.0 or later.
-    Driver python = driverOf(Library.PYTHON);
-    drivers.remove(Library.PYTHON);
-    try (Program released =
-        Program.released("6948564", Files.createDirectory(folder.resolve("released")))) {
-      Program.Node node = released.startNode("node", "").awaitReady(1);
-      forAll(driver -> driver.connect(node));
-      forAll(driver -> driver.subscribe(driver.own("numbers.*"), "numbers", Map.of()));
-      // The node must also refuse a full bulk request cleanly.
-      publishNumbers(180, 8_192, Map.of());
-
-      assertEachNumberArrivesOnceInOrder();
-      // Otherwise closing would wait for a node that is gone.
-      connectToTheHub();
-    } finally {
-      drivers.put(Library.PYTHON, python);
-    }
-  }
-
-  @Test
   void namedSubscriberContinuesAfterAKillAndThenAtItsCursor() throws Exception {
     List<String> levels = IntStream.range(0, 1_000).mapToObj(String::valueOf).toList();
     forAll(driver -> driver.subscribe("levels", "levels", Map.of()));

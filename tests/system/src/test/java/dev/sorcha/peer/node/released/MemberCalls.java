@@ -6,17 +6,13 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.keys.NodeIdentity;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.network.enrollment.Networks;
-import dev.sorcha.peer.node.peerport.membership.MembershipClient;
 import dev.sorcha.peer.node.tls.OpenTrust;
 import dev.sorcha.peer.node.tls.PeerTls;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.TestTls;
-import dev.sorcha.peer.wire.communication.PeerCommunicationGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -29,10 +25,8 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
-import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,40 +45,12 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
     return new PeerTls(identity, TrustRules.open("acme"));
   }
 
-  MembershipClient membership(Program.Node node) {
-    return new MembershipClient(
-        tls(), new PeerId(node.fact("id")), List.of(PeerAddress.parse(node.fact("peer"))));
-  }
-
-  /** Asks for a renewal, with the signed admission if this member has one. */
-  X509Certificate renew(Program.Node node, Optional<KeyPair> next) throws Exception {
-    StatementStore store = PrivateNetwork.of(dataDir).orElseThrow().statements();
-    String admission =
-        store
-            .roster()
-            .admissionOf(identity.id())
-            .flatMap(it -> store.about(it.subject()))
-            .map(it -> it.signed())
-            .orElse("");
-    return membership(node).renew(next, identity.id(), admission).certificate();
-  }
-
   /** Whether a call with an empty request ends as not permitted. */
   boolean isDenied(Program.Node node, MethodDescriptor<?, ?> method) throws Exception {
-    return call(node, method, /* endsAtFirstMessage= */ false) == Status.Code.PERMISSION_DENIED;
+    return call(node, method) == Status.Code.PERMISSION_DENIED;
   }
 
-  /**
-   * Whether a node sends its hello on a stream. Released nodes may never end a stream that is
-   * half-closed while they write.
-   */
-  boolean isGreetedBy(Program.Node node) throws Exception {
-    return call(node, PeerCommunicationGrpc.getStreamMethod(), /* endsAtFirstMessage= */ true)
-        == Status.Code.OK;
-  }
-
-  private <Q, A> Status.Code call(
-      Program.Node node, MethodDescriptor<Q, A> method, boolean endsAtFirstMessage)
+  private <Q, A> Status.Code call(Program.Node node, MethodDescriptor<Q, A> method)
       throws Exception {
     PeerAddress address = PeerAddress.parse(node.fact("peer"));
     ManagedChannel channel =
@@ -97,13 +63,6 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
       call.start(
           new ClientCall.Listener<>() {
             @Override
-            public void onMessage(A message) {
-              if (endsAtFirstMessage) {
-                ended.complete(Status.OK);
-              }
-            }
-
-            @Override
             public void onClose(Status status, Metadata trailers) {
               ended.complete(status);
             }
@@ -113,9 +72,7 @@ record MemberCalls(Path dataDir, NodeIdentity identity) {
       if (method.getType().clientSendsOneMessage()) {
         call.sendMessage(method.parseRequest(InputStream.nullInputStream()));
       }
-      if (!endsAtFirstMessage) {
-        call.halfClose();
-      }
+      call.halfClose();
       Status status = ended.get(1, TimeUnit.MINUTES);
       assertThat(status.getCause()).as("the connection failed").isNull();
       return status.getCode();

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 /** A site without a connection imports the message of a member that joined after it had left. */
 @Tag("system")
@@ -52,7 +51,7 @@ final class MemberListByFileIT {
   }
 
   @Test
-  void siteLearnsOfTheNewMemberAndAReleasedNodeReadsTheSameFile() throws Exception {
+  void siteLearnsOfTheNewMemberFromAFileUnlessItsSignaturesAreWrong() throws Exception {
     Member office = found();
     start("island", invite(office, "island")).stop();
     start("ship", invite(office, "ship")).stop();
@@ -77,15 +76,6 @@ final class MemberListByFileIT {
     assertThat(memberNames(ship)).doesNotContain("shop");
     api.post(ship, "/transactions/import", export);
     assertDeliversTheOrder(ship);
-
-    try (Program released = Program.released("6948564", folder)) {
-      RunningNode old = released.startNodeWith("network: acme\n", "old", 0, "").awaitReady(1);
-      assertThat(released.output("import all.sorcha --data-dir old")).contains("1 of them new");
-      assertThat(Files.readString(released.runs().getLast().errFile())).doesNotContain("damaged");
-      JsonNode response = api.post(old, "/transactions/import", export);
-      assertThat(response.required("damaged").asInt()).isZero();
-      assertThat(response.required("complete").asBoolean()).isTrue();
-    }
   }
 
   private byte[] withWrongSignatures(byte[] export) throws IOException {

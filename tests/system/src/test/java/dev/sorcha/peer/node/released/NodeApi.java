@@ -96,16 +96,9 @@ final class NodeApi {
     return get(node, "/status").required("lastSequence").asLong();
   }
 
-  /** Returns the status of a GET without reading its body, which may be a stream. */
-  int status(RunningNode node, String path) throws Exception {
-    var response = client(node).get(path, BodyHandlers.ofInputStream());
-    response.body().close();
-    return response.statusCode();
-  }
-
   /**
-   * Waits until the node's stream, which every release has, delivers exactly these transactions
-   * after a cursor, without a gap.
+   * Waits until the node's stream delivers exactly these transactions after a cursor, without a
+   * gap.
    */
   void awaitDeliveries(RunningNode node, long after, Set<TxId> expected) throws Exception {
     Queue<JsonNode> events = new ConcurrentLinkedQueue<>();

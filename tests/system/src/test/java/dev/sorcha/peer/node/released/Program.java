@@ -40,6 +40,7 @@ public final class Program implements AutoCloseable {
         port-mapping: false
       """;
 
+  private static final String RELEASED_COMMIT = "651c33f";
   private static final Path CHECKOUT = Checkout.root();
 
   private final List<String> command;
@@ -70,13 +71,13 @@ public final class Program implements AutoCloseable {
   }
 
   /** Returns this checkout's program with a start-up cache, for tests that start it many times. */
-  static Program cached(Path folder) throws IOException {
+  public static Program cached(Path folder) throws IOException {
     return new Program(folder, StartUpCache.command().toArray(String[]::new));
   }
 
-  /** Returns the program of a released commit, which is built unless that was done before. */
-  public static Program released(String commit, Path folder) throws Exception {
-    Command.of(CHECKOUT.resolve("build/released"), commit).succeed();
+  /** Returns the program of the current release, which is built unless that was done before. */
+  static Program released(Path folder) throws IOException {
+    Command.of(CHECKOUT.resolve("build/released"), RELEASED_COMMIT).succeed();
     return new Program(
         folder,
         Command.JAVA,
@@ -84,7 +85,7 @@ public final class Program implements AutoCloseable {
         "-XX:TieredStopAtLevel=1",
         "--enable-native-access=ALL-UNNAMED",
         "-cp",
-        CHECKOUT.resolve("target/released").resolve(commit) + "/*",
+        CHECKOUT.resolve("target/released").resolve(RELEASED_COMMIT) + "/*",
         "dev.sorcha.peer.node.Main");
   }
 

@@ -3,150 +3,143 @@ package dev.sorcha.peer.node.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.released.Program.Node;
 import dev.sorcha.peer.ports.Ports;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** A private network of a release is upgraded node by node, without new invitations. */
+/**
+ * A private network of the current release is upgraded node by node, without new invitations. In
+ * this order, each kind of link has the release at either end.
+ */
 @Tag("system")
 final class RollingUpgradeIT {
+  private static final List<String> HUBS = List.of("office", "depot");
+  private static final List<String> LEAVES = List.of("shop", "kiosk");
+
+  /** Above 1 MiB, a transaction travels in chunks. */
+  private static final int[] TRANSACTION_BYTES = {200, 3 << 19};
 
   private final NodeApi api = new NodeApi();
-  private final Map<String, Node> nodes = new ConcurrentHashMap<>();
+  private final Random random = new Random(38);
+  private final Map<String, Node> running = new LinkedHashMap<>();
+  private final Map<String, List<String>> published = new LinkedHashMap<>();
 
   @TempDir Path folder;
 
-  @ParameterizedTest
-  @CsvSource({"first, lab, shop", "lab, shop, first"})
-  void networkWorksAfterEachStepAndThenSurvivesItsFounder(String one, String two, String three)
-      throws Exception {
-    try (Program released = Program.released("38fcef5", folder);
-        Program current = Program.cached(folder)) {
-      released.output("network create acme --data-dir first");
-      Files.copy(folder.resolve("first/network/ca.key"), folder.resolve("offline.key"));
-      start("first", released, "").awaitReady(1);
-      for (String name : List.of("lab", "shop")) {
-        start(name, released, "--join " + invite(node("first"), name));
-      }
-      nodes.values().forEach(node -> node.awaitReady(1));
-      api.awaitMesh(all());
-
-      upgrade(one, current);
-      upgrade(two, current);
-      // One of the two is still the released version. A key change is a renewal on request.
-      api.post(node("shop"), "/network/key", "{}");
-      node("shop").awaitReady(2);
-      upgrade(three, current);
-      api.awaitMembers(all(), "first", "lab", "shop");
-
-      node("first").destroy();
-      current.output("network take-over --key offline.key --data-dir lab");
-      Node late = current.startNode("late", "--join " + invite(node("lab"), "late")).awaitReady(1);
-      api.post(node("lab"), "/network/members/shop/remove", "");
-      api.awaitRemoved(node("shop"));
-      api.awaitMembers(List.of(node("lab"), late), "first", "lab", "late");
-    }
-  }
-
   @Test
-  void upgradeUnderLoadLosesNothingRepeatsNothingAndReportsNoGap() throws Exception {
-    List<String> names = List.of("first", "lab", "shop");
-    try (Program released = Program.released("1f40920", folder);
-        Program current = Program.cached(folder);
-        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      released.output("network create acme --data-dir first");
-      start("first", released, "").awaitReady(1);
-      for (String name : names.subList(1, 3)) {
-        start(name, released, "--join " + invite(node("first"), name)).awaitReady(1);
-      }
-      api.awaitMesh(all());
-      AtomicBoolean isLoaded = new AtomicBoolean(true);
-      Future<List<String>> load = threads.submit(() -> submitInTurns(names, isLoaded));
-      try {
-        for (String name : names) {
-          upgrade(name, current);
-        }
-      } finally {
-        isLoaded.set(false);
-      }
+  void hubsAndLeavesLoseNothingRepeatNothingAndReportNoGap() throws Exception {
+    try (Program released = Program.released(folder);
+        Program current = Program.cached(folder)) {
+      released.output("network create acme --name office --data-dir office");
+      running.put("office", released.startNode("office", Ports.unused(), "").awaitReady(1));
+      join(released, "depot");
+      join(released, "shop");
+      running.values().forEach(node -> node.awaitReady(1));
+      exchange();
 
-      List<String> accepted = load.get();
-      assertThat(accepted).isNotEmpty();
-      for (Node node : all()) {
+      upgrade("shop", current);
+      upgrade("office", current);
+      join(released, "kiosk").awaitReady(1);
+      exchange();
+      upgrade("depot", current);
+      upgrade("kiosk", current);
+
+      for (Node node : running.values()) {
         await()
             .atMost(NodeApi.TIMEOUT)
-            .until(() -> new HashSet<>(api.deliveries(node)).containsAll(accepted));
-        assertThat(api.deliveries(node)).doesNotHaveDuplicates();
+            .until(() -> api.get(node, "/queue").required("waiting").asInt() == 0);
         assertThat(api.get(node, "/health").findValuesAsString("code"))
             .doesNotContain("history.lost", "delivery.gap", "delivery.uncertain");
       }
-    }
-  }
-
-  /** Returns the bodies that were accepted. Each node is left out while it restarts. */
-  private List<String> submitInTurns(List<String> names, AtomicBoolean isLoaded) {
-    List<String> accepted = new ArrayList<>();
-    for (int i = 0; isLoaded.get(); i++) {
-      String body = "order " + i;
-      Node node = node(names.get(i % names.size()));
-      try {
-        if (node.run().process().isAlive()) {
-          api.post(node, "/transactions", body);
-          accepted.add(body);
-        }
-      } catch (Exception | AssertionError stopping) {
-        // The outcome is unknown, so nothing is expected of it.
+      for (String leaf : LEAVES) {
+        assertThat(api.get(node(leaf), "/topics").toString()).doesNotContain("wages");
       }
+      api.post(node("office"), "/network/members/depot/remove", "");
+      api.awaitRemoved(node("depot"));
     }
-    return accepted;
   }
 
-  /** Starts a node at a port that stays free while the node restarts. */
-  private Node start(String name, Program program, String options) throws IOException {
-    nodes.put(name, program.startNode(name, Ports.unused(), options));
+  private Node join(Program program, String name) throws Exception {
+    String role =
+        LEAVES.contains(name)
+            ? ",\"role\":\"leaf\",\"receive\":[\"prices.*\"],\"publish\":[\"sales.*\"]"
+            : "";
+    String invitation =
+        api.post(
+                node("office"), "/network/invitations", "{\"name\":\"%s\"%s}".formatted(name, role))
+            .required("invitation")
+            .asString();
+    running.put(name, program.startNode(name, Ports.unused(), "--join " + invitation));
     return node(name);
   }
 
-  /** Restarts a node as the current version, and checks that its transactions reach all nodes. */
+  /** Kills a node that has just published, and starts it as this version after others have too. */
   private void upgrade(String name, Program current) throws Exception {
-    String address = node(name).fact("peer");
-    int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-    node(name).run().process().destroy();
-    var _ = node(name).run().exitCode();
-    nodes.put(name, current.startNode(name, port, "").awaitReady(1));
-    api.awaitMesh(all());
-    byte[] body = ("after the upgrade of " + name).getBytes(StandardCharsets.UTF_8);
-    api.post(node(name), "/transactions", body);
-    all().forEach(node -> api.awaitBytes(node, body));
+    int port = PeerAddress.parse(node(name).fact("peer")).port();
+    publishEverywhere();
+    node(name).run().process().destroyForcibly().onExit().join();
+    running.remove(name);
+    publishEverywhere();
+    running.put(name, current.startNode(name, port, "").awaitReady(1));
+    exchange();
   }
 
-  private String invite(Node authority, String name) throws Exception {
-    String request = "{\"name\":\"%s\"}".formatted(name);
-    return api.post(authority, "/network/invitations", request).required("invitation").asString();
+  private void publishEverywhere() throws Exception {
+    for (String name : running.keySet()) {
+      publish(name, (HUBS.contains(name) ? "prices." : "sales.") + name);
+    }
+  }
+
+  private void publish(String name, String topic) throws Exception {
+    List<String> texts = published.computeIfAbsent(topic, _ -> new ArrayList<>());
+    texts.add("message " + texts.size());
+    api.post(node(name), "/topics/" + topic + "/messages", texts.getLast());
+  }
+
+  /** Sends new data in every direction, and waits until each node has all that it may read. */
+  private void exchange() throws Exception {
+    publishEverywhere();
+    publish("office", "wages");
+    for (String hub : HUBS) {
+      for (int size : TRANSACTION_BYTES) {
+        byte[] body = new byte[size];
+        random.nextBytes(body);
+        api.post(node(hub), "/transactions", body);
+        HUBS.forEach(receiver -> api.awaitBytes(node(receiver), body));
+      }
+    }
+    for (String name : running.keySet()) {
+      published.forEach((topic, texts) -> {
+        if (HUBS.contains(name) || topic.startsWith("prices.")) {
+          awaitMessages(name, topic, texts);
+        }
+      });
+    }
+  }
+
+  private void awaitMessages(String reader, String topic, List<String> texts) {
+    await()
+        .atMost(NodeApi.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(
+                    api.get(node(reader), "/messages?after=0&topics=" + topic).required("messages"))
+                .as("%s at %s", topic, reader)
+                .allMatch(it -> it.path("order").asString().equals("next") && !it.hasNonNull("gap"))
+                .map(it -> it.path("text").asString())
+                .isEqualTo(texts));
   }
 
   private Node node(String name) {
-    return Objects.requireNonNull(nodes.get(name));
-  }
-
-  private List<Node> all() {
-    return List.copyOf(nodes.values());
+    return Objects.requireNonNull(running.get(name));
   }
 }

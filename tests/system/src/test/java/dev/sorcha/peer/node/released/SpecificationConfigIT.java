@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class SpecificationConfigIT {
 
   private static final Path FILE = Checkout.file("docs/examples/appsettings.json");
-  private static final String RELEASED = "c589218";
   private static final List<String> NAMES = List.of("alder", "birch", "cedar", "elm", "fir");
 
   private record EmbeddedPeer(PeerNode node, Path dataDir) implements RunningNode {
@@ -65,7 +64,7 @@ final class SpecificationConfigIT {
   @Tag("system")
   void outboxSurvivesAnUpgradeAndARestoreAndReachesAHealthyNetwork() throws Exception {
     Path home = home("alder");
-    Program.Node alder = launch(closing(Program.released(RELEASED, home)), home, firstPort);
+    Program.Node alder = launch(closing(Program.released(home)), home, firstPort);
     submit(alder, 3);
     alder.stop();
 
@@ -95,7 +94,7 @@ final class SpecificationConfigIT {
     for (String name : NAMES) {
       Path home = home(name);
       ports.add(network.isEmpty() ? firstPort : Ports.unused());
-      network.add(launch(closing(Program.released(RELEASED, home)), home, ports.getLast()));
+      network.add(launch(closing(Program.released(home)), home, ports.getLast()));
     }
     for (int i = 0; i < NAMES.size(); i++) {
       api.awaitMesh(network);

@@ -28,10 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three members publish stock levels through the Java client. None can dial another, and their hub
- * is a node of 1f40920, which knows nothing of topics.
- */
+/** Three members publish stock levels through the Java client. They can dial only their hub. */
 @Tag("system")
 final class StockLevelsIT {
 
@@ -44,14 +41,12 @@ final class StockLevelsIT {
   @AutoClose private final RefusingPort unreachable = new RefusingPort();
   private final Map<String, Site> sites = new LinkedHashMap<>();
   private final List<CompletableFuture<?>> receipts = new ArrayList<>();
-  private Program current;
-  private Program released;
+  private Program program;
 
   @RegisterExtension
   final TestExecutionExceptionHandler printOutput =
       (_, failure) -> {
-        released.runs().forEach(System.out::println);
-        current.runs().forEach(System.out::println);
+        program.runs().forEach(System.out::println);
         throw failure;
       };
 
@@ -75,7 +70,7 @@ final class StockLevelsIT {
     }
 
     private Node start(String options) throws IOException {
-      return current
+      return program
           .startNodeAdvertising(name, "127.0.0.1:" + unreachable.number(), options)
           .awaitReady(1);
     }
@@ -117,21 +112,19 @@ final class StockLevelsIT {
 
   @BeforeEach
   void open() throws Exception {
-    released = Program.released("1f40920", folder);
-    current = Program.cached(folder);
+    program = Program.cached(folder);
   }
 
   @AfterEach
   void close() {
     sites.values().forEach(site -> site.client.close());
-    current.close();
-    released.close();
+    program.close();
   }
 
   @Test
   void everySubscriberGetsEachLevelOnceInOrderAndFromItsOrigin() throws Exception {
-    released.output("network create acme --name hub --data-dir hub");
-    Node hub = released.startNode("hub", "").awaitReady(1);
+    program.output("network create acme --name hub --data-dir hub");
+    Node hub = program.startNode("hub", "").awaitReady(1);
     for (String name : NAMES) {
       String request = "{\"name\":\"%s\"}".formatted(name);
       sites.put(
@@ -168,11 +161,11 @@ final class StockLevelsIT {
     publishRound();
     awaitLevels();
 
-    current.output("backup --data-dir mill mill.tar");
+    program.output("backup --data-dir mill mill.tar");
     publishRound();
     awaitLevels();
     mill.node.destroy();
-    current.output("restore --data-dir mill mill.tar");
+    program.output("restore --data-dir mill mill.tar");
     mill.restart();
     publishRound();
     awaitLevels();

@@ -13,11 +13,10 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Two launched hubs of 0.4.0. Origins reach only the first one and readers only the second, so each
- * message crosses both. Their space is small enough for a test to end their retention.
+ * Two launched hubs. Origins reach only the first one and readers only the second, so each message
+ * crosses both. Their space is small enough for a test to end their retention.
  */
-final class ReleasedHubs implements AutoCloseable {
-  private static final String COMMIT = "c589218";
+final class LaunchedHubs implements AutoCloseable {
   private static final int SPACE_MIB = 16;
   private static final String SETTINGS = "retention: {size: " + SPACE_MIB + "MiB}\n";
 
@@ -28,8 +27,8 @@ final class ReleasedHubs implements AutoCloseable {
   private final Program program;
   private final byte[] filler = new byte[1_000_000];
 
-  ReleasedHubs(Path folder) throws Exception {
-    program = Program.released(COMMIT, folder);
+  LaunchedHubs(Path folder) throws Exception {
+    program = Program.cached(folder);
     ofOrigins = new Site(folder, "hub-1", Wire.PLAIN);
     ofReaders = new Site(folder, "hub-2", Wire.PLAIN);
     new Random(0).nextBytes(filler);
