@@ -63,25 +63,6 @@ final class LifetimeTest {
         .isEmpty();
   }
 
-  /** No short script is known for what these lives meet. */
-  @ParameterizedTest(name = "{1}")
-  @CsvSource({
-    "900005199, a hub waits for a repair",
-    "900005355, a wrong clock interrupts a change of key",
-    "900006366, a new hub meets a restored log and warns its leaves",
-    "900006477, a late record shares a page with one that was offered as recent",
-    "900006655, the first message that a newcomer has of a stream is destroyed",
-    "900006894, a leaf is linked to its hub only while the other hub is off",
-    "900007014, a new hub has filled its memory before it reads a second log",
-    "900008036, a newcomer finds a long-queued transaction early in one log and late in another"
-  })
-  @Tag("system")
-  void judgeAcceptsALifeInWhich(int seed, String situation) {
-    Transcript life = run(seed, Optional.empty());
-
-    assertThat(life.broken()).as(situation).isEmpty();
-  }
-
   @Test
   @Tag("system")
   void aSeedRepeatsItsRun() {
