@@ -4,8 +4,12 @@
 
 tools=$PWD/target/tools
 
-# Debian 12 fixes the versions of its own packages. It lacks these, which come from conda-forge, each into its own folder.
-nodejs=nodejs-20.20.2 ruff=ruff-0.16.9 actionlint=actionlint-1.7.12 rabbitmq=rabbitmq-server-4.2.5
+# These come from conda-forge, each into its own folder, which needs no root. The others are Debian 12's packages.
+nodejs=nodejs-24.16.0 rabbitmq=rabbitmq-server-4.2.5
+# shellcheck disable=SC2034 # run_linter finds them by name
+ruff=ruff-0.16.9 actionlint=actionlint-1.7.12 shellcheck=shellcheck-0.11.0 mypy=mypy-2.3.0
+# mypy reads the types of the libraries that our Python code imports.
+mypy_libraries=(python=3.11 aiohttp==3.14.3 pytest==9.1.1 gevent==26.4.0)
 micromamba_version=2.9.0
 PATH=$tools/$nodejs/bin:$PATH:$tools/usr/bin:$tools/usr/sbin:$tools/$rabbitmq/bin
 
@@ -30,16 +34,15 @@ require_installers() {
     if ! command -v curl >/dev/null || ! command -v bzip2 >/dev/null; then
       echo "  sudo apt-get update && sudo apt-get install curl ca-certificates bzip2" >&2
     fi
-    echo "  curl -fL https://micro.mamba.pm/api/micromamba/$platform/$micromamba_version | sudo tar -xj -C /usr/local bin/micromamba" >&2
+    echo "  mkdir -p target/tools/usr && curl -fL https://micro.mamba.pm/api/micromamba/$platform/$micromamba_version |" \
+      "tar -xj -C target/tools/usr bin/micromamba" >&2
     exit 78
   done
 }
 
-# Whether npm and a Node.js that runs Vite are there: 20.19, 22.12 or later. Debian 12 has version 18.
+# Whether npm and Node.js 24 or later are there. Debian 12 has version 18.
 has_node() {
-  command -v npm >/dev/null && node -e '
-    const [major, minor] = process.versions.node.split(".").map(Number);
-    process.exit(major > 22 || minor >= { 20: 19, 22: 12 }[major] ? 0 : 1);' 2>/dev/null
+  command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) >= 24 ? 0 : 1)' 2>/dev/null
 }
 
 need_node() {
@@ -51,15 +54,12 @@ need_rabbitmq() {
   need_from_conda rabbitmq-server "$rabbitmq"
 }
 
-# These linters run only in their pinned versions, because others have other rules.
-run_ruff() {
-  need_from_conda ruff "$ruff"
-  "$tools/$ruff/bin/ruff" "$@"
-}
-
-run_actionlint() {
-  need_from_conda actionlint "$actionlint"
-  "$tools/$actionlint/bin/actionlint" "$@"
+# Runs a linter in its pinned version, because others have other rules. It is fetched first, or named as missing.
+#   run_linter PROGRAM ARGUMENT…
+run_linter() {
+  local package=${!1}
+  need_from_conda "$1" "$package"
+  "$tools/$package/bin/$1" "${@:2}"
 }
 
 # Installs a Debian package, as root, unless its program is there.
@@ -149,5 +149,7 @@ install_libraries() {
 }
 
 install_from_conda() {
-  micromamba create -y -p "$tools/$1" -c conda-forge "${1%-*}==${1##*-}"
+  local packages=("${1%-*}==${1##*-}")
+  [ "$1" != "$mypy" ] || packages+=("${mypy_libraries[@]}")
+  micromamba create -y -p "$tools/$1" -c conda-forge "${packages[@]}"
 }

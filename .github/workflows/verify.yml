@@ -21,11 +21,11 @@ jobs:
         with: { distribution: temurin, java-version: "25", cache: maven }
       - run: ./verify
 
-  # The system tier needs root on Debian 12, network namespaces, loop devices and the released commits.
+  # The system tier needs root on Debian 12, network namespaces, loop devices and the released commit.
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     container: { image: "debian:12", options: --privileged --init }
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven
@@ -33,6 +33,6 @@ jobs:
         with: { fetch-depth: 0 }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { micromamba-version: 2.9.0-0, init-shell: none }
       - run: git config --global --add safe.directory "$PWD" && .ci/run
