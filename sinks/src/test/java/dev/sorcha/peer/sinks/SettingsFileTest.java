@@ -54,7 +54,7 @@ final class SettingsFileTest {
     return Secrets.of(settings).mask(file.describe(mistake));
   }
 
-  /** {@code ReleasedNamesTest} keeps the keys. */
+  /** {@code CompatibilityTest} keeps the keys. */
   @ParameterizedTest
   @CsvSource({
     "reject, retry, 500ms",

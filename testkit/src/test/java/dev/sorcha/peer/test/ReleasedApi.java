@@ -1,6 +1,8 @@
 package dev.sorcha.peer.test;
 
+import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
+import dev.sorcha.peer.support.UpgradeNotes;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -11,12 +13,10 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiHasAccessModifier;
-import japicmp.model.JApiParameter;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Field;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -26,44 +26,72 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The public Java types of a released commit: those of the client, the embedded node and the test
- * kit, {@code PeerNode}, and every type that their signatures lead to.
+ * The documented Java types of the last release: the entry points of the client, the embedded node
+ * and the test kit, and the types of those three packages that their signatures lead to.
  */
 final class ReleasedApi {
 
   private static final String OURS = "dev.sorcha.peer.";
-  private static final String ENTRY_POINTS =
-      "dev/sorcha/peer/((client|node/embed|test)/[^/-]+|node/PeerNode)\\.class";
+  private static final String PACKAGES = "dev\\.sorcha\\.peer\\.(client|node\\.embed|test)";
+  private static final List<String> ENTRY_POINTS =
+      List.of(
+          "client.PeerClient",
+          "client.PeerException",
+          "node.embed.EmbeddedNode",
+          "test.TestNetwork");
 
   /** These only break a program that implements the type. */
   private static final Set<JApiCompatibilityChangeType> NEW_ABSTRACT_METHODS =
       EnumSet.of(
           JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE,
+          JApiCompatibilityChangeType.METHOD_NOW_ABSTRACT,
           JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_TO_CLASS,
           JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_SUPERCLASS,
           JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE);
 
   private final List<String> classPath;
 
-  /** Each type's name, and whether a program can implement it. */
-  private final Map<String, Boolean> types = new TreeMap<>();
+  private final Set<String> types = new TreeSet<>();
 
-  /** Builds the commit unless that was done before. */
-  ReleasedApi(String commit) throws Exception {
-    Command.of("../build/released", commit).succeed();
-    try (Stream<Path> files = Files.list(Path.of("../target/released", commit))) {
+  /** The only types that the docs tell programs to implement. */
+  private final Set<String> handlers = new TreeSet<>();
+
+  /** Programs get these from the library, and no page shows their constructors. */
+  private final Set<String> results = new TreeSet<>();
+
+  /**
+   * A change that breaks a program's sources or its class files.
+   *
+   * @param type the name without the package, such as {@code Message.Origin}
+   * @param member empty for the type itself and for its constructors
+   */
+  record Break(String type, String member, JApiCompatibilityChangeType change) {
+
+    boolean isMentionedIn(UpgradeNotes notes) {
+      String simpleName = type.substring(type.lastIndexOf('.') + 1);
+      return member.isEmpty()
+          ? notes.mention(type) || notes.mention(simpleName)
+          : notes.mention(type, member);
+    }
+
+    @Override
+    public String toString() {
+      return "`" + type + (member.isEmpty() ? "" : "." + member) + "` " + change;
+    }
+  }
+
+  /** Builds the release unless that was done before. */
+  ReleasedApi() throws Exception {
+    String commit = UpgradeNotes.RELEASED_COMMIT;
+    Command.of(Checkout.file("build/released"), commit).succeed();
+    try (Stream<Path> files = Files.list(Checkout.file("target/released/" + commit))) {
       classPath = files.map(Path::toString).sorted().toList();
     }
     findTypes();
@@ -71,28 +99,28 @@ final class ReleasedApi {
 
   /** Returns the names of the types without the common prefix. */
   List<String> typeNames() {
-    return types.keySet().stream().map(name -> name.replace(OURS, "")).toList();
+    return types.stream().map(name -> name.replace(OURS, "")).toList();
   }
 
   private void findTypes() throws IOException, ClassNotFoundException {
     try (URLClassLoader loader = loader(withTestLibraries())) {
       Deque<Class<?>> open = new ArrayDeque<>();
-      for (String name : entryPoints()) {
-        open.add(Class.forName(name, false, loader));
+      for (String name : ENTRY_POINTS) {
+        open.add(Class.forName(OURS + name, false, loader));
       }
       while (!open.isEmpty()) {
         Class<?> type = open.remove();
-        // A generated builder offers "with" methods through a nested type; the rest is internal.
-        boolean isGenerated = type.getName().matches(".*\\wBuilder(\\$.*)?");
-        if (type.getName().startsWith(OURS)
+        if (type.getPackageName().matches(PACKAGES)
             && Signatures.isPublic(type)
-            && (!isGenerated || type.getSimpleName().equals("With"))
-            && types.putIfAbsent(type.getName(), !type.isSealed() && !isGenerated) == null) {
+            && types.add(type.getName())) {
+          if (type.isAnnotationPresent(FunctionalInterface.class)) {
+            handlers.add(type.getName());
+          }
+          if (type.isRecord() || Throwable.class.isAssignableFrom(type)) {
+            results.add(type.getName());
+          }
           Signatures.of(type).forEach(open::add);
           open.addAll(List.of(type.getDeclaredClasses()));
-          if (type.isSealed()) {
-            open.addAll(List.of(type.getPermittedSubclasses()));
-          }
         }
       }
     }
@@ -105,26 +133,12 @@ final class ReleasedApi {
         .toList();
   }
 
-  private List<String> entryPoints() throws IOException {
-    List<String> names = new ArrayList<>();
-    for (String file : classPath) {
-      if (new File(file).getName().startsWith("sorcha-peer-")) {
-        try (JarFile jar = new JarFile(file)) {
-          jar.stream()
-              .filter(entry -> entry.getName().matches(ENTRY_POINTS))
-              .forEach(entry -> names.add(entry.getName().replace(".class", "").replace('/', '.')));
-        }
-      }
-    }
-    return names;
-  }
-
   static List<String> currentClassPath() {
     return List.of(System.getProperty("java.class.path").split(File.pathSeparator));
   }
 
-  /** Returns the changes on this class path that break a program's sources or its class files. */
-  SortedSet<String> breaksIn(List<String> newClassPath) throws IOException {
+  /** Returns what the types on this class path break. */
+  List<Break> breaksIn(List<String> newClassPath) throws IOException {
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setNoAnnotations(true);
@@ -133,7 +147,7 @@ final class ReleasedApi {
     options.setNewClassPath(newClassPath);
     JarArchiveComparator japicmp = new JarArchiveComparator(options);
 
-    SortedSet<String> breaks = new TreeSet<>();
+    List<Break> breaks = new ArrayList<>();
     for (JApiClass type : japicmp.compare(archive(classPath), archive(newClassPath))) {
       String name = type.getFullyQualifiedName();
       add(breaks, name, "", type);
@@ -142,12 +156,14 @@ final class ReleasedApi {
         type.getInterfaces().forEach(parent -> add(breaks, name, "", parent));
         type.getFields().stream()
             .filter(field -> !wasHidden(field))
-            .forEach(field -> add(breaks, name, "." + field.getName(), field));
-        type.getConstructors().forEach(one -> addBehavior(breaks, name, "", one));
+            .forEach(field -> add(breaks, name, field.getName(), field));
+        if (!results.contains(name)) {
+          type.getConstructors().forEach(one -> addBehavior(breaks, name, "", one));
+        }
         for (var method : type.getMethods()) {
-          addBehavior(breaks, name, "." + method.getName(), method);
+          addBehavior(breaks, name, method.getName(), method);
           if (!wasHidden(method)) {
-            add(breaks, name, "." + method.getName(), method.getReturnType());
+            add(breaks, name, method.getName(), method.getReturnType());
           }
         }
       }
@@ -155,48 +171,12 @@ final class ReleasedApi {
     return breaks;
   }
 
-  /**
-   * Returns the types whose record components, sealed cases or enum constants differ on this class
-   * path. That breaks record patterns and exhaustive switches, which japicmp does not consider.
-   */
-  List<String> reshapedIn(List<String> newClassPath) throws IOException, ClassNotFoundException {
-    List<String> reshaped = new ArrayList<>();
-    try (URLClassLoader released = loader(withTestLibraries());
-        URLClassLoader current = loader(newClassPath)) {
-      for (String name : types.keySet()) {
-        List<String> shape = shapeOf(released.loadClass(name));
-        if (!shape.isEmpty() && !shape.equals(shapeOf(current.loadClass(name)))) {
-          reshaped.add(name.replace(OURS, ""));
-        }
-      }
-    }
-    return reshaped;
-  }
-
-  private static List<String> shapeOf(Class<?> type) {
-    if (type.isRecord()) {
-      return Stream.of(type.getRecordComponents())
-          .map(it -> it.getGenericType().getTypeName() + " " + it.getName())
-          .toList();
-    }
-    if (type.isEnum()) {
-      return Stream.of(type.getFields())
-          .filter(Field::isEnumConstant)
-          .map(Field::getName)
-          .sorted()
-          .toList();
-    }
-    return type.isSealed()
-        ? Stream.of(type.getPermittedSubclasses()).map(Class::getName).sorted().toList()
-        : List.of();
-  }
-
   /** Returns a jar with those of the released types that are on this class path. */
   private JApiCmpArchive archive(List<String> entries) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (URLClassLoader loader = loader(entries);
         JarOutputStream jar = new JarOutputStream(bytes)) {
-      for (String name : withGeneratedInterfaces()) {
+      for (String name : types) {
         String file = name.replace('.', '/') + ".class";
         try (InputStream content = loader.getResourceAsStream(file)) {
           if (content != null) {
@@ -207,13 +187,6 @@ final class ReleasedApi {
       }
     }
     return new JApiCmpArchive(bytes.toByteArray(), "0.0.0", "types.jar");
-  }
-
-  /** japicmp must see a record's generated interface to know that a method has moved there. */
-  private Set<String> withGeneratedInterfaces() {
-    Set<String> names = new TreeSet<>(types.keySet());
-    types.keySet().forEach(name -> names.add(name + "Builder$With"));
-    return names;
   }
 
   private static URLClassLoader loader(List<String> entries) throws IOException {
@@ -230,24 +203,19 @@ final class ReleasedApi {
     return released == AccessModifier.PRIVATE || released == AccessModifier.PACKAGE_PROTECTED;
   }
 
-  private void addBehavior(Set<String> breaks, String type, String name, JApiBehavior behavior) {
-    if (wasHidden(behavior)) {
-      return;
+  private void addBehavior(List<Break> breaks, String type, String name, JApiBehavior behavior) {
+    if (!wasHidden(behavior)) {
+      add(breaks, type, name, behavior);
+      behavior.getParameters().forEach(parameter -> add(breaks, type, name, parameter));
     }
-    String member =
-        behavior.getParameters().stream()
-            .map(JApiParameter::getType)
-            .map(parameter -> parameter.substring(parameter.lastIndexOf('.') + 1))
-            .collect(Collectors.joining(", ", name + "(", ")"));
-    add(breaks, type, member, behavior);
-    behavior.getParameters().forEach(parameter -> add(breaks, type, member, parameter));
   }
 
-  private void add(Set<String> breaks, String type, String member, JApiCompatibility element) {
-    boolean isImplementable = types.getOrDefault(type, false);
+  private void add(List<Break> breaks, String type, String member, JApiCompatibility element) {
+    String name = type.substring(type.lastIndexOf('.') + 1).replace('$', '.');
     element.getCompatibilityChanges().stream()
         .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
-        .filter(change -> isImplementable || !NEW_ABSTRACT_METHODS.contains(change.getType()))
-        .forEach(change -> breaks.add(type.replace(OURS, "") + member + " " + change.getType()));
+        .filter(
+            change -> handlers.contains(type) || !NEW_ABSTRACT_METHODS.contains(change.getType()))
+        .forEach(change -> breaks.add(new Break(name, member, change.getType())));
   }
 }

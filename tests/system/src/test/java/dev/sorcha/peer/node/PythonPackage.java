@@ -42,12 +42,6 @@ public final class PythonPackage {
     return python;
   }
 
-  /** Returns the public names and signatures of the package's sources, one fact per line. */
-  public static List<String> publicNames() {
-    Command python = Command.of(SYSTEM_PYTHON, "-B", "tests/public_names.py").in(sources());
-    return python.with("PYTHONPATH", "src").output().lines().toList();
-  }
-
   /** Copies the files that {@code build/package} puts into the tarball. */
   static void copyTo(Path target) throws IOException {
     Path code = Files.createDirectories(target.resolve("src/sorcha_peer"));

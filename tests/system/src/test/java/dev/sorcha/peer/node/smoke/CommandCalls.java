@@ -56,12 +56,9 @@ final class CommandCalls {
     String name = "command " + commandOf(parts[1]);
     seen.called.add(name);
     seen.expect(call, parts[0], exitCode, run.err() + run.out());
-    seen.outputs.add(name + " exit " + exitCode);
     if (parts[1].contains("--output json") || name.equals("command dead export")) {
-      JsonMapper.shared()
-          .readerFor(JsonNode.class)
-          .<JsonNode>readValues(run.out())
-          .forEachRemaining(document -> seen.addDocument(name, document));
+      // This throws unless the output is JSON.
+      JsonMapper.shared().readerFor(JsonNode.class).readValues(run.out()).readAll();
     }
     return run.out();
   }

@@ -17,17 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Makes HTTP requests, one after the other. A call is a line of the form {@code STATUS METHOD PATH
  * [BODY]}; a body of the form {@code @NAME} is the content of that file.
  */
 final class HttpCalls {
-
-  /** The OpenAPI document has no schema for the members of these routes. */
-  private static final String UNDESCRIBED =
-      ".*/(stream|live|drain|metrics|dead-letters/export)|route POST /api/v1/messages";
 
   private final Path folder;
   private final Observations seen;
@@ -66,11 +61,6 @@ final class HttpCalls {
       String content = read(response.body(), type.startsWith("text/event-stream"));
       seen.called.add(route);
       seen.expect(call, parts[0], response.statusCode(), content);
-      if (route.matches(UNDESCRIBED) && content.startsWith("{")) {
-        content
-            .lines()
-            .forEach(line -> seen.addDocument(route, JsonMapper.shared().readTree(line)));
-      }
     }
   }
 

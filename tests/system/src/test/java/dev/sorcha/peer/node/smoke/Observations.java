@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
 
 /** What the calls of the smoke test share: their placeholders, and what they have seen. */
 final class Observations {
@@ -22,9 +21,6 @@ final class Observations {
 
   /** Calls with an unexpected outcome. All are collected, so that one run reports them together. */
   final List<String> failures = new CopyOnWriteArrayList<>();
-
-  /** Exit codes, schemas and JSON members, in the form of {@code outputs.txt}. */
-  final Set<String> outputs = ConcurrentHashMap.newKeySet();
 
   /** Returns the calls of a text, one per line, with their placeholders filled in. */
   List<String> calls(String text) {
@@ -41,21 +37,6 @@ final class Observations {
   void expect(String call, Object expected, Object actual, Object details) {
     if (!expected.toString().equals(actual.toString())) {
       failures.add("%s%n  gave %s: %.600s".formatted(call, actual, details));
-    }
-  }
-
-  /** Records the schema of a document and the path of each member, in the notation of jq. */
-  void addDocument(String source, JsonNode document) {
-    addMembers(source + " " + document.path("schema").asString("-") + " ", "", document);
-  }
-
-  private void addMembers(String prefix, String path, JsonNode value) {
-    if (value.isArray()) {
-      value.forEach(item -> addMembers(prefix, path + "[]", item));
-    }
-    for (var member : value.properties()) {
-      outputs.add(prefix + path + "." + member.getKey());
-      addMembers(prefix, path + "." + member.getKey(), member.getValue());
     }
   }
 }

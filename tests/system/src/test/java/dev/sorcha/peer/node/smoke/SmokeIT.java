@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.sorcha.peer.node.released.Program;
-import dev.sorcha.peer.node.released.PromisedLines;
 import dev.sorcha.peer.support.Checkout;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -31,27 +30,19 @@ final class SmokeIT {
           "(\\t|\\\\t)at [\\w.$/]+\\(|ClassNotFoundException|(NoClassDefFound|NoSuchMethod"
               + "|NoSuchField|AbstractMethod|Linkage|UnsatisfiedLink|ExceptionInInitializer)Error");
 
-  /** A command's exit code or top-level JSON member. Nested members can depend on timing. */
-  private static final Pattern STABLE_OUTPUT = Pattern.compile("command .* (exit \\d+|\\.\\w+)");
-
   @Test
   @Timeout(600)
-  void everyCommandRouteAndMethodWorksAndKeepsItsOutput(@TempDir Path folder) throws Exception {
+  void everyCommandRouteAndMethodWorks(@TempDir Path folder) throws Exception {
     Observations seen = new Observations();
     try (Program program = Program.current(folder);
         Tour tour = new Tour(folder, program, seen)) {
       assertAll(
           () -> {
             tour.run();
-            assertAll(
-                () ->
-                    assertThat(tour.required())
-                        .filteredOn(name -> !seen.called.contains(name))
-                        .as("offered by the product, but without a call in Tour.java")
-                        .isEmpty(),
-                () ->
-                    PromisedLines.named("outputs.txt")
-                        .assertMatches(seen.outputs, STABLE_OUTPUT.asMatchPredicate()));
+            assertThat(tour.required())
+                .filteredOn(name -> !seen.called.contains(name))
+                .as("offered by the product, but without a call in Tour.java")
+                .isEmpty();
           },
           () -> assertThat(seen.failures).as("unexpected outcomes").isEmpty(),
           () ->

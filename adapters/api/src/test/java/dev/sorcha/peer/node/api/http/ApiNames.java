@@ -1,20 +1,13 @@
 package dev.sorcha.peer.node.api.http;
 
-import dev.sorcha.peer.node.api.service.ErrorCode;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** The routes and errors of the local listeners, for tests in other packages. */
+/** The routes of the local listeners, for tests in other packages. */
 public final class ApiNames {
 
   private ApiNames() {}
-
-  /** Returns the OpenAPI document. */
-  public static byte[] openApi() {
-    return OpenApi.bytes("");
-  }
 
   /** Returns the method and path of each route, including those of telemetry and the dashboard. */
   public static List<String> routes() throws IOException {
@@ -28,11 +21,6 @@ public final class ApiNames {
         .min(Comparator.comparing(route -> !route.path().equals(path)))
         .map(ApiNames::name)
         .orElseThrow(() -> new AssertionError("no route serves " + method + " " + path));
-  }
-
-  /** Returns the name and HTTP status of each error code. */
-  public static List<String> errors() {
-    return Stream.of(ErrorCode.values()).map(code -> code + " " + code.httpStatus()).toList();
   }
 
   private static String name(Route route) {
