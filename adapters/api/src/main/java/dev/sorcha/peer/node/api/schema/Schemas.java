@@ -19,10 +19,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Describes records in JSON Schema, as {@link ApiJson} writes them. Records of answers have names
- * and are referred to; those of requests are described in place.
+ * Describes records in JSON Schema, as {@link ApiJson} reads and writes them. The document of a
+ * request is described in place, and all other records have names and are referred to.
  */
 public final class Schemas {
+
+  /** Where a record appears, which decides what its nullable members mean. */
+  private enum Use {
+    /** They are present as null, unless the writer leaves them out. */
+    ANSWER,
+    /** They may be absent. */
+    REQUEST,
+    /** They may be absent or null. */
+    INSIDE_REQUEST
+  }
 
   /** Released names of schemas, by their present names. Generated clients have types of both. */
   private static final Map<String, String> FORMER_NAMES =
@@ -37,6 +47,7 @@ public final class Schemas {
 
   private final Map<String, Object> named = new TreeMap<>();
   private final Map<String, Class<?>> owners = new LinkedHashMap<>();
+  private final Map<Class<?>, Use> firstUses = new LinkedHashMap<>();
 
   /** Returns the schemas to which the others refer, by name. */
   public Map<String, Object> named() {
@@ -45,20 +56,20 @@ public final class Schemas {
 
   /** Describes a document of a request. A nullable member may be absent. */
   public Map<String, Object> request(Class<?> document) {
-    return object(document, true);
+    return object(document, Use.REQUEST);
   }
 
   /** Describes a document of an answer. */
   public Map<String, Object> answer(Class<?> document) {
-    return of(document);
+    return of(document, Use.ANSWER);
   }
 
-  private Map<String, Object> of(Type type) {
+  private Map<String, Object> of(Type type, Use use) {
     if (type instanceof ParameterizedType generic) {
       Type last = generic.getActualTypeArguments()[generic.getActualTypeArguments().length - 1];
       return Collection.class.isAssignableFrom((Class<?>) generic.getRawType())
-          ? schema("type", "array", "items", of(last))
-          : schema("type", "object", "additionalProperties", of(last));
+          ? schema("type", "array", "items", of(last, use))
+          : schema("type", "object", "additionalProperties", of(last, use));
     }
     Class<?> plain = (Class<?>) type;
     if (plain == String.class) {
@@ -85,23 +96,29 @@ public final class Schemas {
           "oneOf",
           List.of(
               plain == ValueJson.Data.class ? text : orNull(text),
-              reference(ValueJson.Data.class)));
+              reference(ValueJson.Data.class, use)));
     }
     if (plain.isRecord()) {
-      return reference(plain);
+      return reference(plain, use);
     }
     if (plain.isSealed()) {
       return schema(
-          "oneOf", Stream.of(plain.getPermittedSubclasses()).map(this::reference).toList());
+          "oneOf",
+          Stream.of(plain.getPermittedSubclasses()).map(it -> reference(it, use)).toList());
     }
     throw new IllegalStateException("no schema for " + plain);
   }
 
-  private Map<String, Object> reference(Class<?> type) {
+  private Map<String, Object> reference(Class<?> type, Use use) {
+    if (firstUses.computeIfAbsent(type, _ -> use) != use
+        && !NullableComponents.of(type).isEmpty()) {
+      throw new IllegalStateException(
+          type + " has nullable members, so requests and answers cannot share it");
+    }
     String name = name(type);
     Class<?> owner = owners.putIfAbsent(name, type);
     if (owner == null) {
-      Map<String, Object> schema = object(type, false);
+      Map<String, Object> schema = object(type, use);
       named.put(name, schema);
       // It is a copy, because some generators create no type for a mere reference.
       Optional.ofNullable(FORMER_NAMES.get(name)).ifPresent(former -> named.put(former, schema));
@@ -118,7 +135,7 @@ public final class Schemas {
     return name.replaceAll("Json|Routes?", "").replaceAll("^(\\w+)\\1$", "$1");
   }
 
-  private Map<String, Object> object(Class<?> type, boolean isRequest) {
+  private Map<String, Object> object(Class<?> type, Use use) {
     Map<String, Object> properties = new LinkedHashMap<>();
     List<String> required = new ArrayList<>();
     Set<String> nullables = NullableComponents.of(type);
@@ -132,21 +149,23 @@ public final class Schemas {
       if (inherited.contains(part.getName())) {
         continue;
       }
-      Map<String, Object> schema = of(part.getGenericType());
+      Map<String, Object> schema =
+          of(part.getGenericType(), use == Use.ANSWER ? Use.ANSWER : Use.INSIDE_REQUEST);
       KnownValues.of(name(type), part.getName())
           .ifPresent(values -> schema.put(KnownValues.KEYWORD, values));
       boolean nullable = nullables.contains(part.getName());
-      boolean optional = nullable && (isRequest || isLeftOut(part, type));
+      boolean optional = nullable && (use != Use.ANSWER || isLeftOut(part, type));
       if (!optional) {
         required.add(part.getName());
       }
-      properties.put(part.getName(), nullable && !optional ? orNull(schema) : schema);
+      boolean mayBeNull = nullable && (!optional || use == Use.INSIDE_REQUEST);
+      properties.put(part.getName(), mayBeNull ? orNull(schema) : schema);
     }
     Map<String, Object> object = schema("type", "object", "properties", properties);
     if (!required.isEmpty()) {
       object.put("required", required);
     }
-    return base.map(it -> schema("allOf", List.of(reference(it), object))).orElse(object);
+    return base.map(it -> schema("allOf", List.of(reference(it, use), object))).orElse(object);
   }
 
   /** Whether the writer leaves out a null member. */

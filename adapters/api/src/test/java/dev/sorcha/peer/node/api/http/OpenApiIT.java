@@ -293,6 +293,19 @@ final class OpenApiIT {
     return ApiSamples.id(1).hex();
   }
 
+  /** {@link #answersMatchTheirSchemas} shows that the routes accept these bodies. */
+  @Test
+  void acceptedRequestsMatchTheirSchemas() {
+    for (Operation operation : Operations.ALL) {
+      JsonNode schema = described(operation).at("/requestBody/content/application~1json/schema");
+      if (!schema.isMissingNode() && !REFUSED.contains(operation.id())) {
+        JsonNode body = new JsonMapper().readTree(BODIES.getOrDefault(operation.id(), "{}"));
+
+        assertThat(faults(body, schema, operation.id())).isEmpty();
+      }
+    }
+  }
+
   /** Control: a member that the document lacks is refused by name. */
   @Test
   void requestsTakeTheirMembers() throws Exception {
