@@ -137,4 +137,5 @@ class FakeNode(ThreadingHTTPServer):
         try:
             yield peer
         finally:
-            peer.close(0)
+            with suppress(PeerError):  # A test may leave messages that the node has not answered.
+                peer.close(0)

@@ -118,20 +118,18 @@ def test_a_child_of_multiprocessing_sends_its_messages_after_its_threads(program
     assert programs.stored() == ["child", "child", "thread"]
 
 
-def test_send_in_a_worker_of_a_pool_warns_once_that_it_needs_a_flush(programs: Programs) -> None:
-    _, errors = programs.run("""
+def test_a_worker_of_a_pool_sends_its_messages_when_it_is_terminated(programs: Programs) -> None:
+    assert programs.run("""
         def work(text):
             topic.send(text)
-            topic.flush()
 
         def connect():
             global topic
-            topic = Peer(NODE).topic(TOPIC)
+            topic = Peer(NODE).topic(TOPIC, linger=3600)
 
         with multiprocessing.get_context("fork").Pool(1, connect) as pool:
             pool.map(work, "ab")
-        """)
-    assert errors.count("unless you call flush") == 1
+        """) == ("", "")
     assert programs.stored() == ["a", "b"]
 
 
@@ -164,7 +162,10 @@ def test_a_log_handler_that_publishes_does_not_hide_lost_messages(programs: Prog
         logging.basicConfig(handlers=[ToTopic()])
         peer = Peer("nowhere")
         peer.topic("orders").send("a")
-        peer.close(0.5)
+        try:
+            peer.close(0.5)
+        except PeerError:
+            pass
         """)
     assert "1 messages in orders may be unpublished" in errors
 

@@ -4,6 +4,7 @@ import asyncio
 from concurrent.futures import Future
 from pathlib import Path
 
+import pytest
 from support import TIMEOUT, TOKEN, FakeNode, failure_of, in_thread, wait_until
 
 from sorcha_peer import AsyncPeer, Peer, PeerError, Receipt, Wait
@@ -85,7 +86,8 @@ def test_send_blocks_when_memory_is_full_but_not_in_another_topic(tmp_path: Path
     wait_until(lambda: len(futures) >= 63)
     alarm = in_thread(lambda: peer.topic("alarms").send("fire")).result(TIMEOUT)
     assert len(futures) == 63
-    peer.close(0)
+    with pytest.raises(PeerError, match="CLOSED"):
+        peer.close(0)
     assert failure_of(sender) == failure_of(alarm) == failure_of(futures[0]) == ("CLOSED", False)
 
 
@@ -100,6 +102,7 @@ def test_send_waits_for_room_with_asyncio_too(fake: FakeNode) -> None:
         assert not blocked.done()
         first.respond({"envelope": "e", "epoch": "1", "firstNumber": 1})
         await asyncio.wait_for(blocked, TIMEOUT)
-        await peer.close(0)
+        with pytest.raises(PeerError, match="CLOSED"):
+            await peer.close(0)
 
     asyncio.run(send())

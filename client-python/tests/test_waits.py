@@ -214,7 +214,8 @@ def test_closing_ends_after_a_program_has_cancelled_all_tasks(fake: FakeNode, ca
         await asyncio.to_thread(fake.next)
         for task in asyncio.all_tasks() - {asyncio.current_task()}:
             task.cancel()
-        await asyncio.wait_for(peer.close(), SECONDS)
+        with pytest.raises(PeerError, match="close the AsyncPeer before"):
+            await asyncio.wait_for(peer.close(), SECONDS)
 
     asyncio.run(send())
     assert "close the AsyncPeer before" in caplog.text

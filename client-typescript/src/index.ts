@@ -20,7 +20,7 @@ import { Submissions, type Receipt, type SubmitOptions } from "./submissions.js"
 import { Subscriber } from "./subscriber.js";
 import { Subscription } from "./subscription.js";
 import { Topic, type TopicOptions } from "./topic.js";
-import { warningAtExit } from "./unsent.js";
+import { whileOpen } from "./unsent.js";
 import { Values, type ValuesOptions } from "./values.js";
 import { Wait, waitQuery } from "./wait.js";
 
@@ -140,7 +140,7 @@ export class PeerClient {
    */
   async submit(transaction: Payload, options: Wait | SubmitOptions = {}): Promise<Receipt> {
     const bytes = copyOf("transaction", transaction);
-    return warningAtExit(this.#submissions.submit(bytes, options instanceof Wait ? { wait: options } : options));
+    return whileOpen(this.#submissions.submit(bytes, options instanceof Wait ? { wait: options } : options));
   }
 
   /** Returns how far a transaction has spread, and the verdicts on it, or null if the node does not know it. */

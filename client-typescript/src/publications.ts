@@ -5,7 +5,7 @@ import type { Outgoing } from "./outgoing.js";
 import { type Outcome, postBulk, postByTopic, type PublishReceipt } from "./publish-routes.js";
 import { abortable, onAbort } from "./signals.js";
 import { type OpenBatch, TopicQueue } from "./topic-queue.js";
-import { onCallEnded, onCallOpened } from "./unsent.js";
+import { onCallEnded, onCallOpened, terminating } from "./unsent.js";
 
 /** A larger message goes by itself, to the route of its topic. */
 const MAX_BULK_BYTES = 512 << 10;
@@ -62,10 +62,14 @@ export class Publications {
     onCallOpened();
     queue.calls.add(call);
     this.#offer(queue);
+    const unregister = lingerMillis > 0 ? onAbort(terminating, () => this.#stopLingering(queue)) : undefined;
+    let result: PublishReceipt | undefined;
     try {
-      return await call;
+      result = await call;
+      return result;
     } finally {
-      onCallEnded();
+      unregister?.();
+      onCallEnded(result !== undefined);
       queue.calls.delete(call);
       // A cancelled request may still arrive, so it runs on while later messages wait behind it.
       if (queue.calls.size === 0) {

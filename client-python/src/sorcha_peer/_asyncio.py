@@ -3,19 +3,22 @@
 import asyncio
 import inspect
 import ssl
+import sys
 from collections.abc import AsyncGenerator, Callable, Iterable, Mapping
 from datetime import datetime
 from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from ._access import FilePath, Finder
-from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout
+from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout, raise_unless_masking
 from ._consumer import Consumer, Handlers
+from ._failures import AsyncReceiptFuture
 from ._feed import follow
 from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
 from ._options import FailurePolicy, Shared, Wait, select
 from ._outgoing import Payload, prepare, to_bytes
 from ._readers import AsyncReader, Source
+from ._sigterm import is_terminating
 from ._subscription import Subscription
 from ._tables import ValueEntry, ValuesReceipt, ValueTable
 from ._values import TableRoutes, encode_changes, encode_snapshot
@@ -44,11 +47,14 @@ class AsyncPeer:
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
-        await self.close(close_timeout(error))
+        await self._client.close(close_timeout(error))
+        raise_unless_masking(self._client.publisher.take_unseen(), error)
 
     async def close(self, timeout: float | None = None) -> None:
-        """Sends the waiting messages, and ends all readers. It logs failures, so call `flush` first if they matter."""
+        """Sends the waiting messages, ends all readers, and raises a failure that nobody has seen. See `Peer.close`."""
+        error = sys.exception()
         await self._client.close(timeout)
+        raise_unless_masking(self._client.publisher.take_unseen(), error)
 
     def topic(
         self,
@@ -143,12 +149,12 @@ class AsyncTopic:
         """Queues a message, and returns the future of its receipt. It waits only while 64 MiB wait for the node."""
         publisher = self._client.publisher
         self._client.api.require_own_loop()
-        future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
+        future = AsyncReceiptFuture()
         topic, linger = self._settings.single_name, self._settings.linger
         message = prepare(topic, payload, headers, key, expires, wait, linger, future)
         has_room = publisher.memory.take(message)
         publisher.add(message)
-        if not has_room:
+        if not has_room or is_terminating():
             try:
                 await publisher.wait_for_room(message.topic)
             except asyncio.CancelledError:

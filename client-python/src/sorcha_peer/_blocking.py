@@ -1,6 +1,7 @@
 """The interface for blocking code."""
 
 import ssl
+import sys
 from collections.abc import Callable, Coroutine, Generator, Iterable, Mapping
 from concurrent.futures import Future
 from contextlib import suppress
@@ -9,7 +10,7 @@ from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from ._access import FilePath, Finder
-from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout
+from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout, raise_unless_masking
 from ._consumer import Consumer, Handlers
 from ._engine import Engine
 from ._errors import PeerError, closed
@@ -59,15 +60,15 @@ class Peer:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
-        self.close(close_timeout(error))
+        raise_unless_masking(self._last_engine.close(close_timeout(error)), error)
 
     def close(self, timeout: float | None = None) -> None:
         """Sends the waiting messages, runs their callbacks, and ends all readers.
 
-        Messages that have no receipt after the timeout fail with `CLOSED`. Failures are logged and not raised, so call
-        `flush` first if they matter.
+        Messages that have no receipt after the timeout fail with `CLOSED`. If the program has seen a failure of `send`
+        neither in its future nor in a `flush`, this raises it, unless another exception is being handled.
         """
-        self._last_engine.close(timeout)
+        raise_unless_masking(self._last_engine.close(timeout), sys.exception())
 
     def topic(
         self,

@@ -13,6 +13,7 @@ from ._feed import find_transaction
 from ._models import TransactionReceipt
 from ._options import TOPIC_NAME, Selection, Wait, bad_topic, require_range, wait_query
 from ._publisher import Publisher
+from ._sigterm import handle_sigterm
 
 DEFAULT_PATIENCE_SECONDS = 120.0
 # How long a program that was interrupted still tries to send its messages.
@@ -27,6 +28,7 @@ class Client:
     def __init__(self, finder: Finder, patience: float) -> None:
         if not patience >= 0:
             raise ValueError(f"patience: {patience} (expected: 0 or more seconds)")
+        handle_sigterm()
         self.api = Api(finder, patience)
         self.publisher = Publisher(self.api)
         self.consumers: set[Consumer] = set()
@@ -99,6 +101,12 @@ class TopicSettings:
 def close_timeout(error: BaseException | None) -> float | None:
     """Returns how long the end of a `with` block waits for messages."""
     return None if error is None or isinstance(error, Exception) else INTERRUPTED_CLOSE_SECONDS
+
+
+def raise_unless_masking(failure: PeerError | None, error: BaseException | None) -> None:
+    """Raises what closing has found, unless the program is failing anyway. `sys.exit(0)` is no failure."""
+    if failure and (error is None or (isinstance(error, SystemExit) and not error.code)):
+        raise failure
 
 
 def _checked_hash(hash: str) -> str:

@@ -14,6 +14,7 @@ from ._errors import PeerError, closed
 from ._exit import at_exit, forget, why_unguarded
 from ._models import Receipt
 from ._outgoing import Outgoing
+from ._sigterm import Flush, at_sigterm, forget_sigterm, is_terminating
 from ._threads import CallbackThread, LoopThread
 
 
@@ -48,23 +49,26 @@ class Engine:
         """Returns whether there certainly is room for more. The engine must come from `in_this_process`."""
         publisher = self.client.publisher
         if not message.is_awaited and not self._has_sent:
+            at_sigterm(self, Flush(lambda: self.loop.start(publisher.drain).outcome, publisher.describe_losses))
             self._has_sent = True
             if reason := why_unguarded():
                 log.warning("%s, so the messages of send are lost unless you call flush", reason)
         self.loop.watch(future)
         has_room = publisher.memory.take(message)
         self.loop.call_unchecked(partial(publisher.add, message), may_share_wake_up=not message.is_awaited)
-        return has_room
+        return has_room and not is_terminating()
 
-    def close(self, timeout: float | None) -> None:
+    def close(self, timeout: float | None) -> PeerError | None:
+        """Returns a failure that the program has not seen."""
         if self._is_closed:
-            return
+            return None
         if self.loop.is_inherited:
             self._is_closed = True
             forget(self._close_at_exit)
+            forget_sigterm(self)
             if count := self.loop.count_unsent():
                 log.warning("%d messages may be unpublished: call gevent's patch_all() before you create a Peer", count)
-            return
+            return None
         self.loop.require_other_thread()
         end = None if timeout is None else time.monotonic() + timeout
 
@@ -84,7 +88,9 @@ class Engine:
             self.callbacks.close()
             self._is_closed = True
             forget(self._close_at_exit)
+            forget_sigterm(self)
         self.callbacks.drain(time_left())
+        return self.client.publisher.take_unseen()
 
     def _close_at_exit(self) -> None:
         self.close(INTERRUPTED_CLOSE_SECONDS)

@@ -5,12 +5,14 @@ import logging
 import multiprocessing
 import multiprocessing.util
 import os
+import sys
 import threading
 from collections.abc import Callable
 from contextlib import ExitStack
 from logging.handlers import QueueHandler
 
 from ._api import log
+from ._sigterm import handle_sigterm
 
 # Each has the ID of its process, because a fork copies this table.
 _duties: dict[Callable[[], object], int] = {}
@@ -28,7 +30,9 @@ def forget(duty: Callable[[], object]) -> None:
 
 def why_unguarded() -> str | None:
     """Returns why this process is likely to end without running a new duty."""
-    if multiprocessing.current_process().daemon:
+    if not handle_sigterm():
+        return "only the main thread can handle SIGTERM, and it has not used the package in this process"
+    if sys.platform == "win32" and multiprocessing.current_process().daemon:
         return "multiprocessing terminates a pool's worker or a daemon process without notice"
     return "the program is already ending" if _has_run else None
 

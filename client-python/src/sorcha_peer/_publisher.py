@@ -13,9 +13,12 @@ from typing import Any
 from ._api import Api, log
 from ._errors import PeerError, cancelled, closed, copy_of
 from ._exit import at_exit, forget
+from ._failures import Failures, Observable
+from ._loop import Loop
 from ._models import Receipt
 from ._outgoing import Outgoing
 from ._publish_routes import Outcome, post_bulk, post_single
+from ._sigterm import Flush, at_sigterm, forget_sigterm, is_terminating
 from ._topic_queue import Batch, TopicQueue
 
 # A larger message goes by itself, to the route of its topic.
@@ -96,8 +99,8 @@ class Publisher:
         self._offered: dict[TopicQueue, None] = {}
         self._bulk_requests: set[_Request] = set()
         self._tasks: set[asyncio.Task[Any]] = set()
-        # The first failure of each topic that no caller was sure to see, until a flush raises it.
-        self._failures: dict[str, PeerError] = {}
+        # The failures of each topic that no caller was sure to see, until a flush raises the first.
+        self._failures: dict[str, Failures] = {}
         # The code of each topic's last logged failure, until a message succeeds there.
         self._logged: dict[str, str] = {}
         self._loop_watch: AsyncGenerator[None, None] | None = None
@@ -127,7 +130,8 @@ class Publisher:
         if not self.memory.has_room(topic):
             for queue in self._queues.values():
                 self._stop_lingering(queue)
-        while not self.memory.has_room(topic):
+        # After SIGTERM, a message that `send` has returned for might miss the last flush.
+        while not self.memory.has_room(topic) or is_terminating():
             await self._progress.wait()
 
     async def drain(self, topic: str | None = None) -> None:
@@ -149,7 +153,25 @@ class Publisher:
             self._logged.pop(name, None)
         failures = [self._failures.pop(name) for name in names]
         if failures:
-            raise failures[0]
+            raise failures[0].first
+
+    def take_unseen(self) -> PeerError | None:
+        """Returns, once, a failure that the program has not seen. Any thread may call this after `abort`."""
+        all_failures, self._failures = self._failures, {}
+        for topic, failures in all_failures.items():
+            if failures.unseen:
+                failures.first.add_note(f"{failures.unseen} messages in {topic} have failed, and nobody has noticed")
+                return failures.first
+        return None
+
+    def describe_losses(self) -> list[str]:
+        """Another thread calls this when the process ends."""
+        losses = [
+            f"{failures.unseen} messages in {topic} have failed: {str(failures.first)!r}"
+            for topic, failures in list(self._failures.items())
+            if failures.unseen
+        ]
+        return losses[:_MAX_NAMED_TOPICS] + ([unsent] if (unsent := _describe_unsent(self._count_unsent())) else [])
 
     async def abort(self, reason: str) -> None:
         """Fails the remaining messages, some of which the node may have accepted."""
@@ -167,6 +189,9 @@ class Publisher:
     def _guard(self) -> None:
         """Makes sure that waiting messages are reported if the event loop or the process ends."""
         at_exit(self._report_at_exit)
+        loop = asyncio.get_running_loop()
+        if not isinstance(loop, Loop):  # A `Peer` does this earlier, on the sender's thread.
+            at_sigterm(self, Flush(lambda: asyncio.run_coroutine_threadsafe(self.drain(), loop), self.describe_losses))
         if self._loop_watch is None:
             self._loop_watch = self._abort_when_loop_ends()
             with suppress(StopIteration):
@@ -183,14 +208,17 @@ class Publisher:
     def _report_at_exit(self) -> None:
         self._report_unsent(f"the program {_UNCLOSED}")
 
-    def _report_unsent(self, reason: str) -> None:
+    def _unguard(self) -> None:
         forget(self._report_at_exit)
-        counts = {topic: count for topic, queue in list(self._queues.items()) if (count := queue.count_unawaited())}
-        if counts:
-            topics = ", ".join(list(counts)[:_MAX_NAMED_TOPICS])
-            if len(counts) > _MAX_NAMED_TOPICS:
-                topics += " and others"
-            log.warning("%d messages in %s may be unpublished, because %s", sum(counts.values()), topics, reason)
+        forget_sigterm(self)
+
+    def _count_unsent(self) -> dict[str, int]:
+        return {topic: count for topic, queue in list(self._queues.items()) if (count := queue.count_unawaited())}
+
+    def _report_unsent(self, reason: str) -> None:
+        self._unguard()
+        if counts := self._count_unsent():
+            log.warning("%s, because %s", _describe_unsent(counts), reason)
             self._logged = dict.fromkeys(counts, "CLOSED")
 
     def _settle(self, message: Outgoing, outcome: Receipt | PeerError | None) -> None:
@@ -199,7 +227,8 @@ class Publisher:
             if isinstance(outcome, PeerError):
                 self._note_failure(message, outcome)
                 message.future.set_exception(outcome)
-                message.future.exception()  # Otherwise asyncio logs each one again.
+                if isinstance(message.future, asyncio.Future):
+                    asyncio.Future.exception(message.future)  # Otherwise asyncio logs each one again.
             elif outcome:
                 self._logged.pop(message.topic, None)
                 message.future.set_result(outcome)
@@ -215,7 +244,9 @@ class Publisher:
             if len(self._logged) > _MAX_FAILED_TOPICS:
                 del self._logged[next(iter(self._logged))]
         if message.topic not in self._failures and len(self._failures) < _MAX_FAILED_TOPICS:
-            self._failures[message.topic] = copy_of(error, error.not_sent)
+            self._failures[message.topic] = Failures(copy_of(error, error.not_sent))
+        if (failures := self._failures.get(message.topic)) and isinstance(message.future, Observable):
+            failures.add(message.future)
 
     def _wake(self) -> None:
         self._progress.set()
@@ -249,7 +280,7 @@ class Publisher:
             elif queue.oldest() is None and self._queues.get(queue.topic) is queue:
                 del self._queues[queue.topic]
                 if not self._queues:
-                    forget(self._report_at_exit)
+                    self._unguard()
             del self._offered[queue]
         for request in requests:
             shared = self._start(self._attempt(request, request.batches))
@@ -346,6 +377,11 @@ class Publisher:
                 batch, PeerError("INTERNAL", 500, f"the client failed with {type(error).__name__}: {error}")
             )
         self._offer(batch.queue)
+
+
+def _describe_unsent(counts: dict[str, int]) -> str:
+    topics = ", ".join(list(counts)[:_MAX_NAMED_TOPICS]) + (" and others" if len(counts) > _MAX_NAMED_TOPICS else "")
+    return f"{sum(counts.values())} messages in {topics} may be unpublished" if counts else ""
 
 
 def _store_receipts(batch: Batch, latest: list[Receipt]) -> None:

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ._api import log
 from ._errors import PeerError, closed, copy_of
+from ._failures import Observable
 from ._loop import Loop
 from ._models import Receipt
 
@@ -341,7 +342,7 @@ def _handle(record: logging.LogRecord) -> None:
             logging.lastResort.handle(record)
 
 
-class ReceiptFuture(SharedFuture[Receipt]):
+class ReceiptFuture(SharedFuture[Receipt], Observable):
     """A future whose callbacks run on a `CallbackThread`, and that refuses a wait which could never end."""
 
     _has_told_waiters = False
@@ -368,9 +369,15 @@ class ReceiptFuture(SharedFuture[Receipt]):
     def result(self, timeout: float | None = None) -> Receipt:
         if not self.done():
             self._loop_thread.require_other_thread()
-        return super().result(timeout)
+        try:
+            return super().result(timeout)
+        finally:
+            self.observe()
 
     def exception(self, timeout: float | None = None) -> BaseException | None:
         if not self.done():
             self._loop_thread.require_other_thread()
-        return super().exception(timeout)
+        try:
+            return super().exception(timeout)
+        finally:
+            self.observe()

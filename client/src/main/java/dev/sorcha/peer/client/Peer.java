@@ -170,6 +170,10 @@ public interface Peer extends AutoCloseable {
    * then fail with a {@link java.util.concurrent.CancellationException}, and later ones with an
    * {@link IllegalStateException}. A warning names the number of messages and transactions among
    * them. The node keeps running.
+   *
+   * @throws IllegalStateException after closing, if a message or transaction has no receipt, and
+   *     the application has used neither its stage nor that of a {@linkplain Topic#flush flush}
+   *     that failed with it
    */
   @Override
   void close();

@@ -155,7 +155,7 @@ public final class PeerClient implements Peer {
   }
 
   CompletionStage<Void> flush(String topic) {
-    return publications.flush(topic);
+    return retrier.unobserved().covering(topic, publications.flush(topic));
   }
 
   CompletionStage<Void> reject(String name, long position, String reason, boolean countsExcess) {
@@ -349,6 +349,7 @@ public final class PeerClient implements Peer {
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
+    retrier.unobserved().requireNone();
   }
 
   /** Collects what a client needs. */

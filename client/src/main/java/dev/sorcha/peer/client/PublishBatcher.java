@@ -114,7 +114,7 @@ final class PublishBatcher {
             + message.headerBytes();
     var waiting =
         new TopicQueue.Waiting(
-            message, copies, bytes, new CompletableFuture<>(), new CompletableFuture<>());
+            message, copies, bytes, retrier.unobserved().add(topic), new CompletableFuture<>());
 
     synchronized (this) {
       try {
@@ -125,11 +125,12 @@ final class PublishBatcher {
         }
       } catch (InterruptedException interruption) {
         Thread.currentThread().interrupt();
-        return CompletableFuture.failedFuture(
-            new CancellationException("interrupted while " + MAX_BYTES + " bytes waited"));
+        return waiting
+            .receipt()
+            .failing(new CancellationException("interrupted while " + MAX_BYTES + " bytes waited"));
       }
       if (closed) {
-        return CompletableFuture.failedFuture(Retrier.closedError());
+        return waiting.receipt().failing(Retrier.closedError());
       }
       heldBytes += bytes;
       retrier.unsent().add();

@@ -31,6 +31,7 @@ final class Retrier {
           new SynchronousQueue<>(),
           task -> daemon("sorcha-peer-client", task));
   private final Unsent unsent = new Unsent();
+  private final Unobserved unobserved = new Unobserved();
   private volatile boolean closed;
 
   /**
@@ -60,6 +61,10 @@ final class Retrier {
 
   Unsent unsent() {
     return unsent;
+  }
+
+  Unobserved unobserved() {
+    return unobserved;
   }
 
   /** Runs a task after a pause. */

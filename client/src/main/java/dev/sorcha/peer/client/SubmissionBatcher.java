@@ -73,11 +73,12 @@ final class SubmissionBatcher {
   /** Submits a transaction in a request of its own, because a batch has no options. */
   CompletableFuture<Receipt> submitAlone(byte[] transaction, Wait wait, String traceparent) {
     byte[] bytes = transaction.clone();
+    Unobserved.Stage<Receipt> answer = retrier.unobserved().add("");
     try {
       singleSlots.acquire();
     } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
-      return CompletableFuture.failedFuture(
+      return answer.failing(
           new CancellationException("interrupted while " + MAX_SINGLE + " submissions waited"));
     }
     CompletableFuture<Receipt> sent =
@@ -85,19 +86,23 @@ final class SubmissionBatcher {
     retrier.unsent().add();
     CompletableFuture<Receipt> ended =
         sent.whenComplete((receipt, failure) -> {
+          if (failure == null) {
+            answer.forget();
+          }
           retrier.unsent().remove(1);
           singleSlots.release();
         });
-    // The caller gets a copy, because cancelling that stage would skip its action.
-    CompletableFuture<Receipt> copy = ended.copy();
+    // The caller gets another stage, because cancelling that one would skip its action.
+    Unobserved.relay(ended, answer);
     singles.add(ended);
     var unused = ended.whenComplete((receipt, failure) -> singles.remove(ended));
-    return copy;
+    return answer;
   }
 
   CompletableFuture<Receipt> submit(byte[] transaction) {
+    Unobserved.Stage<Receipt> answer = retrier.unobserved().add("");
     Waiting submission =
-        new Waiting(transaction.clone(), System.nanoTime() + retrier.timeout().toNanos());
+        new Waiting(transaction.clone(), System.nanoTime() + retrier.timeout().toNanos(), answer);
     synchronized (this) {
       try {
         // A callback must not wait for the room that its own batch takes.
@@ -106,11 +111,11 @@ final class SubmissionBatcher {
         }
       } catch (InterruptedException interruption) {
         Thread.currentThread().interrupt();
-        return CompletableFuture.failedFuture(
+        return answer.failing(
             new CancellationException("interrupted while " + MAX_BYTES + " bytes waited"));
       }
       if (closed) {
-        return CompletableFuture.failedFuture(Retrier.closedError());
+        return answer.failing(Retrier.closedError());
       }
       heldBytes += submission.heldBytes();
       retrier.unsent().add();

@@ -33,12 +33,13 @@ final class SubmissionQueue {
   static final class Waiting {
     final byte[] bytes;
     final long deadlineNanos;
-    final CompletableFuture<Receipt> answer = new CompletableFuture<>();
+    final CompletableFuture<Receipt> answer;
     private final Thread submitter = Thread.currentThread();
 
-    Waiting(byte[] bytes, long deadlineNanos) {
+    Waiting(byte[] bytes, long deadlineNanos, CompletableFuture<Receipt> answer) {
       this.bytes = bytes;
       this.deadlineNanos = deadlineNanos;
+      this.answer = answer;
     }
 
     int heldBytes() {

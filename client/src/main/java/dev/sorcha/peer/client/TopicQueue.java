@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ final class TopicQueue {
       OutgoingMessage message,
       Wait copies,
       int bytes,
-      CompletableFuture<PublishReceipt> receipt,
+      Unobserved.Stage<PublishReceipt> receipt,
       CompletableFuture<Boolean> outcome) {}
 
   /** A message with either a receipt or a failure for its caller. */
@@ -43,9 +44,9 @@ final class TopicQueue {
     void complete() {
       // The newest dependent runs first, so a flush ends after the receipt, but before its
       // callbacks.
-      var unused = waiting.receipt().whenComplete((value, thrown) -> completeOutcome());
+      waiting.receipt().whenDone(this::completeOutcome);
       if (receipt == null) {
-        waiting.receipt().completeExceptionally(failure);
+        waiting.receipt().completeExceptionally(Objects.requireNonNull(failure));
       } else {
         waiting.receipt().complete(receipt);
       }

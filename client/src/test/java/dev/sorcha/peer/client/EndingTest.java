@@ -33,7 +33,11 @@ final class EndingTest {
 
     public static void main(String[] arguments) throws Exception {
       PeerClient peer = PeerClient.builder().api(URI.create(arguments[0])).token("token").build();
-      var _ = peer.topic("t").withLinger(Duration.ofHours(1)).publish(new byte[1]);
+      var _ =
+          peer.topic("t")
+              .withLinger(Duration.ofHours(1))
+              .publish(new byte[1])
+              .toCompletableFuture();
       if (arguments[1].equals("interrupted close")) {
         Thread main = Thread.currentThread();
         Retrier.daemon("interrupter", () -> interruptWaits(main)).start();

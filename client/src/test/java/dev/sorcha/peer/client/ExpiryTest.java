@@ -119,7 +119,7 @@ final class ExpiryTest {
       Topic topic = peer.topic("t").withLinger(Duration.ofHours(1));
       var first = topic.publish(OutgoingMessage.of("x").withExpiry(FUTURE)).toCompletableFuture();
       if (count > 1) {
-        var _ = topic.publish("y");
+        var _ = topic.publish("y").toCompletableFuture();
       }
       var _ = topic.flush();
 

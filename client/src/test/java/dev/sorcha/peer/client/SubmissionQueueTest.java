@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.client.SubmissionQueue.Waiting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class SubmissionQueueTest {
@@ -19,7 +20,7 @@ final class SubmissionQueueTest {
     Thread thread =
         new Thread(() -> {
           for (int size : sizes) {
-            all.add(new Waiting(new byte[size], size));
+            all.add(new Waiting(new byte[size], size, new CompletableFuture<>()));
           }
         });
     thread.start();

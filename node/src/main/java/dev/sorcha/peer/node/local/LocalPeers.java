@@ -6,9 +6,13 @@ import dev.sorcha.peer.node.PeerNode;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The open connections to one node of this process. */
 public final class LocalPeers implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LocalPeers.class);
 
   private final Supplier<PeerNode> node;
   private final Map<Object, Peer> open = new ConcurrentHashMap<>();
@@ -45,6 +49,13 @@ public final class LocalPeers implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    open.values().forEach(Peer::close);
+    for (Peer peer : open.values()) {
+      try {
+        peer.close();
+      } catch (IllegalStateException unobserved) {
+        // The node must still stop, and the caller may not be the connection's owner.
+        LOG.warn("a connection was closed with the node", unobserved);
+      }
+    }
   }
 }
