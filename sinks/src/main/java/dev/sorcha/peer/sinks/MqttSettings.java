@@ -56,7 +56,7 @@ record MqttSettings(
    * @param filters the MQTT topic filters
    * @param topic the topic of the node in which their messages are published
    * @param linger the time for which messages gather, so that they share an envelope
-   * @param expiry whether the expiry interval of a message becomes its deadline
+   * @param expiry whether the expiry interval of a message becomes its deadline; by default true
    * @param retain whether retained messages change the table of values in that topic instead
    */
   record Route(
@@ -180,11 +180,10 @@ record MqttSettings(
   }
 
   private static Mode mode(Route route, String path) throws ConfigException {
-    boolean expires = Boolean.TRUE.equals(route.expiry());
     if (!Boolean.TRUE.equals(route.retain())) {
-      return expires ? Mode.EXPIRING_MESSAGES : Mode.MESSAGES;
+      return Boolean.FALSE.equals(route.expiry()) ? Mode.MESSAGES : Mode.EXPIRING_MESSAGES;
     }
-    if (expires) {
+    if (Boolean.TRUE.equals(route.expiry())) {
       throw new ConfigException(
           path + ".expiry", "cannot be combined with 'retain', because keys do not expire");
     }

@@ -61,14 +61,14 @@ final class MqttExpiryIT {
   }
 
   @Test
-  void onlyARouteWithExpiryTurnsTheIntervalIntoADeadline() throws Exception {
+  void routeTurnsTheIntervalIntoADeadlineUnlessItIsToldNotTo() throws Exception {
     try (TestNetwork network = TestNetwork.of(1).withApi().start();
         MosquittoRig rig = new MosquittoRig(root, network, "")) {
       rig.bridge(
               """
                 from-broker:
-                - {filters: 'sensors/#', topic: timed, expiry: true}
-                - {filters: 'sensors/#', topic: plain}
+                - {filters: 'sensors/#', topic: timed}
+                - {filters: 'sensors/#', topic: plain, expiry: false}
               """)
           .awaitText("subscribed to", 2);
 
