@@ -33,7 +33,7 @@ def report(number: int, awaited: Future[Receipt] | None, future: Future[Receipt]
 
 
 def publish(peer: Peer, command: dict[str, Any]) -> None:
-    wait = Wait(**command["wait"], strict=True) if command.get("wait") else None
+    wait = Wait(**command["wait"]) if command.get("wait") else None
     sent = {
         each["id"]: peer.topic(each["topic"]).send(
             base64.b64decode(each["data"]),

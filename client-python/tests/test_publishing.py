@@ -47,7 +47,7 @@ def test_a_key_publishes_once(peer: Peer, name: str) -> None:
 
 
 def test_a_wait_reports_that_a_lone_node_has_too_few_copies(peer: Peer, name: str) -> None:
-    receipt = peer.topic(name).publish("a", wait=Wait(2, seconds=1, strict=True))
+    receipt = peer.topic(name).publish("a", wait=Wait(2, seconds=1))
     assert (receipt.reached, len(receipt.nodes)) == (False, 1)
 
 

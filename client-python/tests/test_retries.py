@@ -57,6 +57,15 @@ def test_the_next_batch_leaves_while_the_first_waits_for_copies(fake: FakeNode) 
         assert second.result(TIMEOUT).reached
 
 
+@pytest.mark.parametrize(
+    ("wait", "query"), [(Wait.custody(5), "wait=custody&seconds=5"), (Wait(3), "wait=strict&copies=3&seconds=20")]
+)
+def test_a_number_of_copies_is_strict_and_custody_names_none(fake: FakeNode, wait: Wait, query: str) -> None:
+    with fake.client() as peer:
+        peer.topic("t").send("1", wait=wait)
+        assert fake.next().path == f"/api/v1/messages?{query}"
+
+
 def test_a_message_with_an_unknown_outcome_is_never_called_not_sent(fake: FakeNode) -> None:
     with fake.client(patience=0) as peer:
         topic = peer.topic("t", linger=3600)

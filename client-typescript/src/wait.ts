@@ -11,12 +11,12 @@ export class Wait {
     return new Wait(3, seconds);
   }
 
-  /** Waits for 2 or 3 nodes, including the one that is asked. `seconds` is at most 20. */
+  /** Waits for 2 or 3 nodes, including the one that is asked, and never settles for fewer. `seconds` is at most 20. */
   static copies(copies: number, { seconds = 20 }: { seconds?: number } = {}): Wait {
-    return new Wait(copies, seconds);
+    return new Wait(copies, seconds, true);
   }
 
-  /** Returns a wait that never settles for fewer nodes. A node of 0.1.0 refuses the submission. */
+  /** Returns a wait that never settles for fewer nodes, like that of `copies`. */
   strict(): Wait {
     return new Wait(this.copies, this.seconds, true);
   }
@@ -29,6 +29,6 @@ export function waitQuery(wait: Wait | undefined): string {
   if (!(wait instanceof Wait)) {
     throw new TypeError("wait (expected: Wait.custody() or Wait.copies(n))");
   }
-  const kind = wait.isStrict ? "strict" : "custody";
-  return `?wait=${kind}&copies=${encodeURIComponent(wait.copies)}&seconds=${encodeURIComponent(wait.seconds)}`;
+  const kind = wait.isStrict ? `strict&copies=${encodeURIComponent(wait.copies)}` : "custody";
+  return `?wait=${kind}&seconds=${encodeURIComponent(wait.seconds)}`;
 }

@@ -141,6 +141,14 @@ test("a batch of transactions that is too large for a proxy is split in order", 
   assert.deepEqual(accepted, texts);
 });
 
+test("a number of copies is strict, and custody names none", async (t) => {
+  const node = await fakeNode(t, (_, response) => say(response, 202, { hash: "ab", sequence: 1 }));
+  for (const wait of [Wait.custody({ seconds: 5 }), Wait.copies(3)]) {
+    await new PeerClient(node).submit("a", wait);
+  }
+  assert.deepEqual(node.requests.map((name) => name.split("?")[1]), ["wait=custody&seconds=5", "wait=strict&copies=3&seconds=20"]);
+});
+
 const HOUR = { lingerMillis: 3_600_000 };
 
 for (const [event, options, size, act] of [

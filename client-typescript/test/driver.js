@@ -16,7 +16,7 @@ async function connect({ dataFolder }) {
 }
 
 function publish({ messages, wait }) {
-  const copies = wait && Wait.copies(wait.copies, { seconds: wait.seconds }).strict();
+  const copies = wait && Wait.copies(wait.copies, { seconds: wait.seconds });
   const receipts = new Map();
   for (const { id, topic, data, key, waitsFor, expiresAt } of messages) {
     const receipt = peer.topic(topic).publish(Buffer.from(data, "base64"), { key, expiresAt, wait: copies });

@@ -162,7 +162,7 @@ test("without the bulk route, a message with its own key or another wait has its
 
   assert.deepEqual(sent(), ["0", "1", "2", "34"]);
   assert.equal(posts[1].key, "row-1");
-  assert.equal(posts[3].name, "POST /api/v1/topics/stock/batch?wait=custody&copies=3&seconds=20");
+  assert.equal(posts[3].name, "POST /api/v1/topics/stock/batch?wait=custody&seconds=20");
 });
 
 test("a failure also fails the messages behind it, but neither other topics nor later calls", async (t) => {

@@ -22,19 +22,21 @@ def require_range(name: str, value: float, lowest: float, highest: float) -> Non
 class Wait:
     """How many nodes, including the local one, must have an item on disk before its receipt."""
 
-    copies: int
+    copies: int | None
+    """2 or 3. Fewer are never enough, not even in a smaller network. It is None for `custody`."""
     seconds: int = 20
     strict: bool = False
-    """Never settles for fewer copies, not even in a smaller network."""
+    """Makes a wait without a number as strict as one for three copies."""
 
     def __post_init__(self) -> None:
-        require_range("copies", self.copies, 2, 3)
+        if self.copies is not None:
+            require_range("copies", self.copies, 2, 3)
         require_range("seconds", self.seconds, 0, 20)
 
     @classmethod
     def custody(cls, seconds: int = 20) -> Self:
         """Waits for three nodes, or for all nodes of a smaller network."""
-        return cls(3, seconds)
+        return cls(None, seconds)
 
 
 def wait_query(wait: Wait | None) -> str:
@@ -42,7 +44,9 @@ def wait_query(wait: Wait | None) -> str:
         return ""
     if not isinstance(wait, Wait):
         raise TypeError(f"wait: {type(wait).__name__} (expected: a Wait, such as Wait.custody())")
-    return f"?wait={'strict' if wait.strict else 'custody'}&copies={wait.copies}&seconds={wait.seconds}"
+    if wait.copies is None:
+        return f"?wait={'strict' if wait.strict else 'custody'}&seconds={wait.seconds}"
+    return f"?wait=strict&copies={wait.copies}&seconds={wait.seconds}"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
