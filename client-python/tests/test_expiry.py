@@ -1,4 +1,4 @@
-"""Publishes and consumes messages with deadlines. A scripted node stands in for an older one, and for wrong clocks."""
+"""Publishes and consumes messages with deadlines. A scripted node stands in for wrong clocks."""
 
 import asyncio
 import json
@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support import TIMEOUT, FakeNode, failure_of, in_thread
+from support import TIMEOUT, FakeNode, in_thread
 from test_consuming import consume_until, write_message
 
-from sorcha_peer import AsyncPeer, FailurePolicy, Message, Peer, PeerError, Shared, Wait
+from sorcha_peer import AsyncPeer, FailurePolicy, Message, Peer, Shared, Wait
 
 PAST = 1_700_000_000
 FUTURE = 4_000_000_000
@@ -128,26 +128,3 @@ def test_the_nodes_flag_outranks_the_own_clock_and_the_rejection_may_be_only_cou
         subscriber.stop()
         consuming.result(TIMEOUT)
     assert handled == []
-
-
-def test_an_older_node_fails_a_deadline_but_not_the_other_topics_of_its_request(fake: FakeNode) -> None:
-    with fake.client() as peer:
-        command = peer.topic("command", linger=60).send("close", expires=FUTURE)
-        reading = peer.topic("reading", linger=60).send("720")
-        flushing = in_thread(peer.flush)
-        detail = "body: invalid at byte 47 (expected: at most 16 headers, with different names)"
-        fake.next().respond({"code": "BAD_PARAMETER", "detail": detail}, 400)
-        again = fake.next()
-        assert again.payloads() == [b"720"]
-        again.accept()
-        assert reading.result(TIMEOUT) and failure_of(flushing) == ("BAD_PARAMETER", False)
-        with pytest.raises(PeerError, match="0.5.0 or later"):
-            command.result(TIMEOUT)
-
-
-def test_an_older_node_fails_the_deadline_of_a_large_message(fake: FakeNode) -> None:
-    with fake.client() as peer:
-        sent = peer.topic("t").send(bytes(600 << 10), expires=FUTURE)
-        fake.next().respond({"code": "NO_SUCH_PATH"}, 404)
-        with pytest.raises(PeerError, match="0.5.0 or later"):
-            sent.result(TIMEOUT)

@@ -112,12 +112,11 @@ def test_a_watch_continues_from_its_last_table_after_quiet_times_and_failures(fa
         assert [(each.complete, each.confirmed_at) for each in watching.result(TIMEOUT)] == [(False, 1.5), (True, 1.5)]
 
 
-def test_a_watch_fails_at_a_node_without_tables(fake: FakeNode) -> None:
+def test_a_watch_ends_at_a_refusal(fake: FakeNode) -> None:
     with fake.client() as peer:
         watching = in_thread(lambda: next(peer.values("t").watch()))
-        fake.next().respond({"code": "NO_SUCH_PATH"}, 404)
-        assert failure_of(watching) == ("NO_SUCH_PATH", False)
-        assert "0.5.0 or later" in str(watching.exception())
+        fake.next().respond({"code": "MISSING_RIGHT"}, 403)
+        assert failure_of(watching) == ("MISSING_RIGHT", False)
 
 
 @pytest.mark.parametrize("values", [{"tea": 270}, {"tea": None}, {1: "270"}, [("tea", "270")]])

@@ -19,8 +19,8 @@ const MAX_ROWS = 4_096;
 /** Reading also pauses while the queued messages have more bytes than this. */
 const MAX_BYTES = 16 << 20;
 
-/** The largest message has 64 MiB, and its event has them in Base64. */
-const MAX_MESSAGE_EVENT_LENGTH = 88 << 20;
+/** The largest message has 64 MiB, and its event adds less than one. */
+const MAX_MESSAGE_EVENT_LENGTH = 65 << 20;
 
 /** A delivery as the event stream announces it: a transaction without its bytes, or a whole message. */
 export interface Row extends Omit<Delivery, "bytes"> {
@@ -58,7 +58,7 @@ export class Feed {
       ? `/messages/stream?topics=${selection.topics}&strangers=${selection.strangers}&raw=true&compact=true&gaps=true&${query}`
       : `/transactions/stream?gaps=true&${query}`;
     const options = { signal, silenceMillis: SILENCE_TIMEOUT_MILLIS };
-    return new Feed(api, await api.open("GET", path, options).catch(explain), selection !== undefined, onRetry);
+    return new Feed(api, await api.open("GET", path, options), selection !== undefined, onRetry);
   }
 
   private constructor(api: Api, response: IncomingMessage, ofMessages: boolean, onRetry: (sequence: number) => void) {
@@ -249,15 +249,6 @@ export class Feed {
     this.#response.destroy();
     this.#wake();
   }
-}
-
-/** Adds the remedy to the refusal of a node that takes a filter for a topic. */
-function explain(failure: unknown): never {
-  if (failure instanceof PeerError && /^BAD_TOPIC: topic: '(origin:|key:valid')/.test(failure.message)) {
-    const detail = "the node cannot filter by origin or key: upgrade it to 0.3.0 or later";
-    throw PeerError.of({ code: failure.code, detail }, failure.status);
-  }
-  throw failure;
 }
 
 function sizeOf(row: Row | undefined): number {

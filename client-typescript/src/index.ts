@@ -119,10 +119,7 @@ export class PeerClient {
     return (await this.#api.call<{ topics: TopicStatistics[] }>("GET", "/topics", { signal })).topics;
   }
 
-  /**
-   * Returns up to 1,000 of the topics that match. Pass the page's `next` as `after` for the following one. A node of
-   * 0.2.0 ignores the arguments, and returns its whole list.
-   */
+  /** Returns up to 1,000 of the topics that match. Pass the page's `next` as `after` for the following one. */
   async topicPage(
     patterns: string,
     { after = "", limit = 1000, signal }: CallOptions & { after?: string | undefined; limit?: number } = {},

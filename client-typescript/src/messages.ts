@@ -28,7 +28,7 @@ export interface Message {
   readonly origin: Origin;
   /**
    * `valid` if the signing key was admitted when the message reached the node, and `retired` if it had been replaced,
-   * removed or revoked. It is `unknown` if the node cannot tell, as in an open network or before 0.3.0.
+   * removed or revoked. It is `unknown` if the node cannot tell, as in an open network.
    */
   readonly keyStatus?: "valid" | "retired" | "unknown";
   /** Names one run of the origin in this topic. */
@@ -91,8 +91,6 @@ export function messageIn(delivery: Delivery): Message {
 interface MessageJson extends Omit<Message, "order" | "bytes" | "text" | "missing"> {
   readonly order: string;
   readonly overtaken?: true;
-  readonly text?: string;
-  readonly data?: string;
   readonly missing?: readonly Missing[];
 }
 
@@ -109,10 +107,10 @@ const TEXT: PropertyDescriptor = {
 export class MessageParser {
   #previous: MessageJson | undefined;
 
-  /** Reads the node's JSON of a message, which has the payload unless that came raw. */
+  /** Reads the node's JSON of a message, and its raw payload. */
   parse(event: string, raw: Buffer | undefined): MessageDelivery {
     const json = JSON.parse(event) as MessageJson;
-    const { gap: _gap, missing: _missing, beganEarlier: _beganEarlier, text: _text, data: _data, ...shared } = json;
+    const { gap: _gap, missing: _missing, beganEarlier: _beganEarlier, ...shared } = json;
     this.#previous = shared;
     return deliveryOf(json, raw);
   }
@@ -129,11 +127,10 @@ export class MessageParser {
 }
 
 /** The message shares no object with others, because a handler may change it. */
-function deliveryOf(json: MessageJson, raw: Buffer | undefined): MessageDelivery {
-  if (!Number.isSafeInteger(json.position) || (!raw && typeof (json.text ?? json.data) !== "string")) {
+function deliveryOf(json: MessageJson, bytes: Buffer | undefined): MessageDelivery {
+  if (!Number.isSafeInteger(json.position) || !bytes) {
     throw new Error("an event has no position or no payload");
   }
-  const bytes = raw ?? (json.text === undefined ? Buffer.from(json.data ?? "", "base64") : Buffer.from(json.text));
   const gap = gapOf(json.gap);
   const members: Omit<Message, "text"> = {
     position: json.position,

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Api } from "./api.js";
 import { PeerError } from "./errors.js";
 import type { Outgoing } from "./outgoing.js";
-import { type Outcome, postBulk, postByTopic, type PublishReceipt } from "./publish-routes.js";
+import { type Outcome, postBulk, postSingle, type PublishReceipt } from "./publish-routes.js";
 import { abortable, onAbort } from "./signals.js";
 import { type OpenBatch, TopicQueue } from "./topic-queue.js";
 import { onCallEnded, onCallOpened, terminating } from "./unsent.js";
@@ -10,12 +10,6 @@ import { onCallEnded, onCallOpened, terminating } from "./unsent.js";
 /** A larger message goes by itself, to the route of its topic. */
 const MAX_BULK_BYTES = 512 << 10;
 const MAX_BULK_TOPICS = 256;
-
-/** The limit for a batch to a node without bulk requests. */
-const MAX_FALLBACK_BYTES = 256 << 10;
-
-/** After this time the client asks again, because the node may have been upgraded. */
-const FALLBACK_MILLIS = 60_000;
 
 /** Limits for bulk requests with the same wait, so that a long wait holds up no other: before the fsync, and in total. */
 const MAX_UNSTORED_REQUESTS = 2;
@@ -43,7 +37,6 @@ export class Publications {
   readonly #offered = new Set<TopicQueue>();
   readonly #bulkRequests = new Set<Request>();
   #isScheduled = false;
-  #fallbackEnd = 0;
   /** Lowered when the node finds a request too large. */
   #maxRequestBytes = MAX_BULK_BYTES;
 
@@ -123,8 +116,7 @@ export class Publications {
         if (!request) {
           continue;
         }
-        const maxBytes = Math.min(this.#maxRequestBytes, request.isBulk ? MAX_BULK_BYTES : MAX_FALLBACK_BYTES);
-        const batch = queue.take(first, maxBytes - request.bytes, request.isBulk);
+        const batch = queue.take(first, this.#maxRequestBytes - request.bytes);
         request.batches.push(batch);
         request.bytes += batch.bytes;
       }
@@ -135,7 +127,7 @@ export class Publications {
 
   /** Finds an unsent request with room for a message, or adds one unless too many are open. */
   #requestFor({ query, size }: Outgoing, unsent: Request[]): Request | undefined {
-    const isBulk = size <= this.#maxRequestBytes && performance.now() >= this.#fallbackEnd;
+    const isBulk = size <= this.#maxRequestBytes;
     const request: Request = { query, isBulk, batches: [], bytes: 0, isStored: false };
     if (isBulk) {
       const last = unsent.findLast((each) => each.isBulk && each.query === query);
@@ -169,7 +161,7 @@ export class Publications {
 
   async #attempt(request: Request, batches: OpenBatch[], signal: AbortSignal): Promise<Outcome[]> {
     let outcomes: Outcome[] = [];
-    for await (outcomes of (request.isBulk ? postBulk : postByTopic)(this.#api, batches, request.query, signal)) {
+    for await (outcomes of (request.isBulk ? postBulk : postSingle)(this.#api, batches, request.query, signal)) {
       request.isStored = true;
       for (const [index, { queue, receipts, finalReceipts }] of batches.entries()) {
         outcomes[index]?.receipts.forEach((latest, at) => {
@@ -203,24 +195,18 @@ export class Publications {
       batch.queue.end(batch);
     } catch (failure) {
       const awaitsCopies = batch.finalReceipts < batch.receipts.length;
-      const isResent = failure instanceof PeerError && this.#adaptTo(failure, request, attempts > 1) && !awaitsCopies;
+      const isResent = failure instanceof PeerError && this.#divides(failure, request) && !awaitsCopies;
       batch.queue.end(batch, isResent ? undefined : failure, attempts > 1);
     }
     this.#offer(batch.queue);
   }
 
-  /** Returns whether only the form of a request was refused, and changes that for the next ones. */
-  #adaptTo({ status, code }: PeerError, { batches, bytes, isBulk }: Request, wasRetried: boolean): boolean {
-    if (status === 413 && (batches.length > 1 || batches.some(({ messages }) => messages.length > 1))) {
-      this.#maxRequestBytes = Math.min(this.#maxRequestBytes, bytes / 2);
-      return true;
+  /** Returns whether a request of several messages was too large, and makes the next ones smaller. */
+  #divides({ status }: PeerError, { batches, bytes }: Request): boolean {
+    if (status !== 413 || (batches.length === 1 && batches.every(({ messages }) => messages.length === 1))) {
+      return false;
     }
-    // A proxy may have let an earlier attempt through, which new keys would duplicate.
-    const isBlockedByProxy = /^HTTP_40[345]$/.test(code) && !wasRetried;
-    if (isBulk && (code === "METHOD_NOT_ALLOWED" || code === "NO_SUCH_PATH" || isBlockedByProxy)) {
-      this.#fallbackEnd = performance.now() + FALLBACK_MILLIS;
-      return true;
-    }
-    return false;
+    this.#maxRequestBytes = Math.min(this.#maxRequestBytes, bytes / 2);
+    return true;
   }
 }

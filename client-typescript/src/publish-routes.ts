@@ -43,62 +43,34 @@ export interface Outcome {
 export async function* postBulk(api: Api, batches: readonly Batch[], query: string, signal: AbortSignal): AsyncGenerator<Outcome[]> {
   const waits = query !== "";
   let linesLeft = waits ? 2 : 1;
-  try {
-    for await (const line of api.lines("POST", `/messages${query}`, { sent: encode(batches), waits, signal })) {
-      if (linesLeft-- > 0) {
-        yield outcomesOf(line, batches);
-      }
+  for await (const line of api.lines("POST", `/messages${query}`, { sent: encode(batches), waits, signal })) {
+    if (linesLeft-- > 0) {
+      yield outcomesOf(line, batches);
     }
-  } catch (failure) {
-    // An older node takes the mark of a deadline for too many headers, and refuses all topics of the request.
-    if (!isRefusal(failure, "at most 16 headers") || !batches.some(hasDeadline)) {
-      throw failure;
-    }
-    yield batches.map((batch) => ({ receipts: [], ...(hasDeadline(batch) && { refusal: tooOld() }) }));
-    return;
   }
   if (linesLeft > 0) {
     throw PeerError.of({ detail: "the response is incomplete" }, 502);
   }
 }
 
-/** Publishes batches of one group each on the routes of their topics, which a node of 0.2.0 has too. */
-export async function* postByTopic(api: Api, batches: readonly Batch[], query: string, signal: AbortSignal): AsyncGenerator<Outcome[]> {
+/** Publishes batches of one message each, which is too large for a bulk request, on the routes of their topics. */
+export async function* postSingle(api: Api, batches: readonly Batch[], query: string, signal: AbortSignal): AsyncGenerator<Outcome[]> {
   yield Promise.all(
-    batches.map(async (batch) => {
-      const [{ key, messages }] = batch.groups;
-      const isSingle = messages.length === 1;
-      const route = isSingle ? singleRoute(messages[0], query) : `batch${query}`;
-      const request = api.json("POST", `/topics/${batch.topic}/${route}`, {
-        sent: isSingle ? messages[0].bytes : JSON.stringify({ messages: messages.map(jsonOf) }),
-        headers: { "Idempotency-Key": key, ...(isSingle && httpHeadersOf(messages[0])) },
+    batches.map(async ({ topic, groups: [{ key, messages }] }) => {
+      const [message] = messages;
+      const response = await api.json("POST", `/topics/${topic}/${singleRoute(message, query)}`, {
+        sent: message.bytes,
+        headers: { "Idempotency-Key": key, ...httpHeadersOf(message) },
         waits: query !== "",
         signal,
       });
-      const response = await request.catch((failure: unknown) => {
-        const lacksRoute = failure instanceof PeerError && failure.code === "NO_SUCH_PATH";
-        throw hasDeadline(batch) && (lacksRoute || isRefusal(failure, "expiresAt: unknown member")) ? tooOld() : failure;
-      });
-      return { receipts: runOf(receiptOf(response), messages.length) };
+      return { receipts: [receiptOf(response)] };
     }),
   );
 }
 
 function singleRoute({ expiresAt }: Outgoing, query: string): string {
   return expiresAt === undefined ? `messages${query}` : `expiring?expiresAt=${expiresAt}${query.replace("?", "&")}`;
-}
-
-function hasDeadline({ groups }: Batch): boolean {
-  return groups.some(({ messages }) => messages.some(({ expiresAt }) => expiresAt !== undefined));
-}
-
-function isRefusal(failure: unknown, detail: string): boolean {
-  return failure instanceof PeerError && failure.status === 400 && failure.message.includes(detail);
-}
-
-function tooOld(): PeerError {
-  const detail = "the node cannot publish a message with a deadline (expected: a node of version 0.5.0 or later)";
-  return PeerError.of({ code: "BAD_PARAMETER", detail }, 400);
 }
 
 /** Writes the binary format that docs/reference/messages.md describes. */
@@ -166,10 +138,6 @@ function outcomesOf(line: string, batches: readonly Batch[]): Outcome[] {
 
 function runOf(first: PublishReceipt, length: number): PublishReceipt[] {
   return Array.from({ length }, (_, index) => ({ ...first, number: first.number + index }));
-}
-
-function jsonOf({ bytes, headers, expiresAt }: Outgoing): object {
-  return { data: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("base64"), headers, expiresAt };
 }
 
 function httpHeadersOf({ headers }: Outgoing): Record<string, string> {

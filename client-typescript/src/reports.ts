@@ -57,17 +57,17 @@ export interface SubscriberStatus {
   readonly suspended: boolean;
   readonly createdAt: number;
   readonly lastSeen: number;
-  /** The patterns of a subscriber of messages; empty if it reads transactions. Nodes without topics omit it. */
+  /** The patterns of a subscriber of messages; empty if it reads transactions. */
   readonly topics?: readonly string[];
-  /** The number of rejected messages that the node keeps for it. Nodes without topics omit it. */
+  /** The number of rejected messages that the node keeps for it. */
   readonly rejected?: number;
-  /** The number of further rejections, which the node has only counted. Nodes before 0.4.0 omit it. */
+  /** The number of further rejections, which the node has only counted. */
   readonly rejectedWithoutCopy?: number;
   /** Where the node may lack messages after its cursor. */
   readonly pendingGap?: Gap;
 }
 
-/** What a subscriber had left when it was removed. A node of 0.2.0 or earlier gives only the name. */
+/** What a subscriber had left when it was removed. */
 export interface RemovedSubscriber {
   readonly name: string;
   /** Its cursor. A new subscriber that starts after it gets the waiting items. */

@@ -24,7 +24,6 @@ export interface StartOptions {
 /** The requests of a named subscriber. */
 export class Subscription {
   readonly #path: string;
-  #canRelease = true;
   /** The sequence of the newest retry. The node sends one at a time. */
   #retry: number | undefined;
 
@@ -139,24 +138,19 @@ export class Subscription {
       const noted = (await this.api.json("POST", `${this.#path}/failures`, options)) as { pending?: boolean };
       return noted.pending !== false;
     } catch {
-      // The node is away, or is older than this route.
+      // The node is away.
       return true;
     }
   }
 
   /** Gives a shared delivery back, for any worker after the delay. Returns false if this worker still holds it. */
   async release(sequence: number, delayMillis: number, signal: AbortSignal): Promise<boolean> {
-    if (!this.#canRelease) {
-      return false;
-    }
     const sent = JSON.stringify({ sequences: [sequence], delayMillis: Math.ceil(delayMillis) });
     try {
       await this.api.json("POST", `${this.#path}/release`, { sent, signal });
       return true;
-    } catch (failure) {
+    } catch {
       signal.throwIfAborted();
-      // Older nodes do not have this route.
-      this.#canRelease = !(failure instanceof PeerError && failure.code === "NO_SUCH_PATH");
       return false;
     }
   }
@@ -172,7 +166,7 @@ export class Subscription {
       row.announcedAt = performance.now();
       return extended !== 0;
     } catch {
-      // The node is away, or is older than this route.
+      // The node is away.
       return true;
     }
   }

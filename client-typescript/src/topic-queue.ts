@@ -81,8 +81,8 @@ export class TopicQueue {
     return isReady ? this.#unsent.find((each) => !each.signal?.aborted) : undefined;
   }
 
-  /** Opens a batch with the result of `next`, and drops cancelled messages. Only a bulk request has several groups. */
-  take(first: Waiting, maxBytes: number, isBulk: boolean): OpenBatch {
+  /** Opens a batch with the result of `next`, and drops cancelled messages. */
+  take(first: Waiting, maxBytes: number): OpenBatch {
     let group = groupOf(first);
     const groups: [Group, ...Group[]] = [group];
     const messages = [first];
@@ -94,10 +94,10 @@ export class TopicQueue {
         continue;
       }
       const mayShareKey = each.key === undefined && group.messages[0].key === undefined;
-      if (bytes + each.size > maxBytes || each.query !== first.query || !(isBulk || mayShareKey)) {
+      if (bytes + each.size > maxBytes || each.query !== first.query) {
         break;
       }
-      if (mayShareKey && (!isBulk || bytes + each.size - groupStart <= MAX_GROUP_BYTES)) {
+      if (mayShareKey && bytes + each.size - groupStart <= MAX_GROUP_BYTES) {
         group.messages.push(each);
       } else {
         group = groupOf(each);

@@ -47,7 +47,7 @@ export class TopicSubscriber {
 
   /**
    * Sets how many messages the node sends beyond the last acknowledged one, from 256 to 16,384. A busy topic needs more
-   * than the default of 256, but a crash then repeats up to that many. Shared subscribers and nodes of 0.2.0 ignore it.
+   * than the default of 256, but a crash then repeats up to that many. Shared subscribers ignore it.
    */
   window(messages: number): TopicSubscriber {
     if (!Number.isInteger(messages) || messages < MIN_WINDOW || messages > MAX_WINDOW) {
@@ -63,8 +63,8 @@ export class TopicSubscriber {
 
   /**
    * Lets the node only count the rejected and late messages beyond their origin's share, so that one origin cannot stop
-   * this subscriber. Those cannot be retried. By default, and with a node before 0.4.0, a consumer waits for an operator
-   * once the node has no room for copies.
+   * this subscriber. Those cannot be retried. By default, a consumer waits for an operator once
+   * the node has no room for copies.
    */
   countExcessRejections(): TopicSubscriber {
     return new TopicSubscriber(this.#subscription, Subscriber.countingExcess(this.#subscriber));

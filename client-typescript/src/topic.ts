@@ -31,10 +31,10 @@ export interface TopicOptions {
   strangers?: boolean;
   /**
    * Reads only the messages of these 1 to 64 origins: certified names of members, or full IDs. Readers fail if the node
-   * knows no member of such a name, or is older than 0.3.0.
+   * knows no member of such a name.
    */
   origins?: readonly string[];
-  /** Reads only the messages whose key was valid when they reached the node, which must be 0.3.0 or later. */
+  /** Reads only the messages whose key was valid when they reached the node. */
   validKeysOnly?: boolean;
 }
 
@@ -129,7 +129,7 @@ function checkedPatterns(patterns: string): string {
   return all.join(",");
 }
 
-/** Requests name these among their topics, so that a node which cannot filter refuses them. */
+/** Requests name these among their topics. */
 function conditionsOf(options: TopicOptions): string[] {
   const keys = options.validKeysOnly ? ["key:valid"] : [];
   // An undefined value, as from a missing setting, must not mean that everyone is trusted.

@@ -115,17 +115,9 @@ export class Values {
     return this.#api.retried(async () => parseReceipt(await this.#request(method, query, options)), { signal });
   }
 
-  async #request(method: string, query: Record<string, string>, options: Parameters<Api["json"]>[2]): Promise<unknown> {
+  #request(method: string, query: Record<string, string>, options: Parameters<Api["json"]>[2]): Promise<unknown> {
     const all = new URLSearchParams({ ...(this.#origin !== undefined && { origin: this.#origin }), ...query }).toString();
-    try {
-      return await this.#api.json(method, `/values/${this.#topic}${all && `?${all}`}`, options);
-    } catch (failure) {
-      if (failure instanceof PeerError && failure.code === "NO_SUCH_PATH") {
-        const detail = "the node has no tables of values (expected: a node of version 0.5.0 or later)";
-        throw PeerError.of({ code: failure.code, detail }, failure.status);
-      }
-      throw failure;
-    }
+    return this.#api.json(method, `/values/${this.#topic}${all && `?${all}`}`, options);
   }
 }
 

@@ -31,20 +31,6 @@ test("keyed messages of several topics share a request, and a refusal stops only
   assert.deepEqual((await all).map(({ reason }) => reason?.code), [undefined, undefined, "KEY_REUSED"]);
 });
 
-test("an older node fails a deadline, but not the other topics of its request", async (t) => {
-  const { peer, publish, next } = await start(t);
-  const command = assert.rejects(peer.topic("c").publish("x", { expiresAt: 4e12 }), /0\.5\.0 or later/);
-  const reading = publish("r1");
-  const detail = "body: invalid at byte 41 (expected: at most 16 headers, with different names)";
-  say((await next()).response, 400, { code: "BAD_PARAMETER", detail });
-  const again = await next();
-  again.response.end(line(stored(1)));
-
-  await command;
-  assert.equal((await reading).number, 1);
-  assert.ok(again.body.startsWith("\0\x01r"));
-});
-
 test("a refusal within a bulk response has the pause that the node asks for", async (t) => {
   const problem = { status: 507, code: "DISK_LOW" };
   const node = await fakeNode(t, (_, response) => response.end(line({ published: [], problem, retryAfterSeconds: 60 })));

@@ -5,19 +5,43 @@ import { FailurePolicy, PeerClient, Wait } from "sorcha-peer-client";
 import { fakeNode, refuse, say } from "./fake-node.js";
 import { consume, gate, until } from "./support.js";
 
-/** Starts a node of 0.2.0 that records publications. `respond` gets each with a function that accepts it. */
+/** Returns the keys and payloads of a bulk request. */
+function decode(body) {
+  let at = 0;
+  const take = (length) => {
+    at += length;
+    return body.subarray(at - length, at);
+  };
+  const count = () => take(2).readUInt16BE();
+  const text = () => take(count()).toString();
+  const times = (length, read) => Array.from({ length }, read);
+  const payload = () => {
+    times(2 * count(), text);
+    return take(take(4).readUInt32BE()).toString();
+  };
+  const topics = [];
+  while (at < body.length) {
+    const topic = text();
+    const groups = times(count(), () => ({ key: text(), texts: times(count(), payload) }));
+    topics.push({ topic, keys: groups.map(({ key }) => key), texts: groups.flatMap(({ texts }) => texts) });
+  }
+  return topics;
+}
+
+/** Starts a node that records bulk requests. `respond` gets each with a function that accepts it. */
 async function publisherOf(t, respond = (accept) => accept(), options = {}) {
   const posts = [];
   let next = 1;
   const node = await fakeNode(t, (name, response, sent) => {
-    if (name.startsWith("POST /api/v1/messages")) return refuse(response, 405, "METHOD_NOT_ALLOWED");
-    const texts = name.includes("/batch")
-      ? JSON.parse(sent).messages.map(({ data }) => Buffer.from(data, "base64").toString())
-      : [sent.toString()];
-    posts.push({ name, texts, key: response.req.headers["idempotency-key"] });
-    const accept = () => {
-      say(response, 202, { envelope: "ab", epoch: "e", firstNumber: next, count: texts.length, already: false });
-      next += texts.length;
+    const topics = decode(sent);
+    posts.push({ name, topics, texts: topics.flatMap(({ texts }) => texts), key: topics[0].keys[0] });
+    const store = ({ texts: { length: count } }) => {
+      next += count;
+      return { published: [{ envelope: "ab", epoch: "e", firstNumber: next - count, count, already: false }] };
+    };
+    const accept = (refusalOf = () => undefined) => {
+      const line = `${JSON.stringify({ topics: topics.map((each) => refusalOf(each) ?? store(each)) })}\n`;
+      response.end(name.includes("wait=") ? line + line : line);
     };
     respond(accept, response, posts.at(-1), posts.length);
   });
@@ -26,9 +50,9 @@ async function publisherOf(t, respond = (accept) => accept(), options = {}) {
 
 const idOf = (position) => String(position).padStart(64, "0");
 
-const event = (position, more) => {
-  const message = { position, id: idOf(position), topic: "stock.eu", order: "next", text: `m${position}`, ...more };
-  return `id: ${position}\nevent: message\ndata: ${JSON.stringify(message)}\n\n`;
+const event = (position, { text = `m${position}`, ...more } = {}) => {
+  const message = { position, id: idOf(position), topic: "stock.eu", order: "next", ...more };
+  return `id: ${position}\nevent: message\ndata: ${JSON.stringify(message)}\nbytes: ${Buffer.byteLength(text)}\n${text}\n\n`;
 };
 
 /** Starts a node that streams these events, and records acknowledgements and rejections. */
@@ -124,20 +148,6 @@ test("a deadline that is no point in time is refused", async (t) => {
   assert.deepEqual(posts, []);
 });
 
-test("a node without the bulk route fails a deadline on both other routes", async (t) => {
-  const { peer, posts } = await publisherOf(t, (_, response, { name }) =>
-    name.includes("/batch")
-      ? say(response, 400, { code: "BAD_PARAMETER", detail: "expiresAt: unknown member (expected: text)" })
-      : refuse(response, 404, "NO_SUCH_PATH"),
-  );
-  const fails = () => assert.rejects(peer.topic("stock").publish("a", { expiresAt: FUTURE }), /0\.5\.0 or later/);
-  await fails();
-  await Promise.all([fails(), fails()]);
-
-  const routes = [`expiring?expiresAt=${FUTURE}`, "batch"];
-  assert.deepEqual(posts.map(({ name }) => name), routes.map((route) => `POST /api/v1/topics/stock/${route}`));
-});
-
 test("a retry repeats the same messages with the same key, and later ones wait for it", async (t) => {
   let later;
   const { peer, posts, sent } = await publisherOf(t, (accept, response, _, count) => {
@@ -155,19 +165,19 @@ test("a retry repeats the same messages with the same key, and later ones wait f
   );
 });
 
-test("without the bulk route, a message with its own key or another wait has its own request", async (t) => {
+test("a message with its own key has its own group, and one with another wait its own request", async (t) => {
   const { peer, posts, sent } = await publisherOf(t);
   const options = [{}, { key: "row-1" }, {}, Wait.custody(), { wait: Wait.custody() }];
   await Promise.all(options.map((each, index) => peer.topic("stock").publish(String(index), each)));
 
-  assert.deepEqual(sent(), ["0", "1", "2", "34"]);
-  assert.equal(posts[1].key, "row-1");
-  assert.equal(posts[3].name, "POST /api/v1/topics/stock/batch?wait=custody&seconds=20");
+  assert.deepEqual(sent(), ["012", "34"]);
+  assert.deepEqual(posts[0].topics[0].keys.map((key) => key === "row-1"), [false, true, false]);
+  assert.equal(posts[1].name, "POST /api/v1/messages?wait=custody&seconds=20");
 });
 
 test("a failure also fails the messages behind it, but neither other topics nor later calls", async (t) => {
-  const { peer, sent } = await publisherOf(t, (accept, response, { texts }) =>
-    texts[0] === "a" ? refuse(response, 409, "KEY_REUSED") : accept(),
+  const { peer, sent } = await publisherOf(t, (accept) =>
+    accept(({ texts }) => (texts[0] === "a" ? { problem: { status: 422, code: "KEY_REUSED" } } : undefined)),
   );
   const stock = peer.topic("stock");
   const all = await Promise.allSettled([stock.publish("a", { key: "k" }), stock.publish("b"), peer.topic("x").publish("c")]);
@@ -177,7 +187,7 @@ test("a failure also fails the messages behind it, but neither other topics nor 
     all.map(({ reason }) => reason?.code),
     ["KEY_REUSED", "KEY_REUSED", undefined],
   );
-  assert.deepEqual(sent().sort(), ["a", "c", "d"]);
+  assert.deepEqual(sent(), ["abc", "d"]);
 });
 
 test("a request that is too large is split in order", async (t) => {
@@ -190,7 +200,7 @@ test("a request that is too large is split in order", async (t) => {
 
 test("a cancelled message is not sent, and one on its way is not overtaken", async (t) => {
   const responded = gate();
-  const { peer, sent } = await publisherOf(t, (accept) => responded.then(accept));
+  const { peer, sent } = await publisherOf(t, (accept) => responded.then(() => accept()));
   const stock = peer.topic("stock");
   const cancel = new AbortController();
   const first = stock.publish("a", { signal: cancel.signal });
@@ -280,12 +290,12 @@ test("a gap is reported before its message, which names the missing numbers", as
 });
 
 test("a reader reconnects with the position and ID of its last message", async (t) => {
-  const streams = [event(7), event(9, { text: undefined, data: "/wA=" })];
+  const streams = [event(7), event(9, { text: "é\0" })];
   const node = await fakeNode(t, (_, response) => response.writeHead(200).end(streams.shift()));
   const messages = new PeerClient(node).topic("stock.*, orders", { strangers: true }).messagesAfter(0);
 
   assert.equal((await messages.next()).value.text, "m7");
-  assert.deepEqual([...(await messages.next()).value.bytes], [0xff, 0]);
+  assert.deepEqual([...(await messages.next()).value.bytes], [0xc3, 0xa9, 0]);
   await messages.return();
   const path = "GET /api/v1/messages/stream?topics=stock.*,orders&strangers=true&raw=true&compact=true&gaps=true";
   assert.deepEqual(node.requests, [`${path}&after=0`, `${path}&after=7&afterId=${idOf(7)}`]);
@@ -358,11 +368,11 @@ test("changing the topics of a new name is no error", async (t) => {
   assert.deepEqual(asked, { topics: ["orders", "returns"], strangers: false });
 });
 
-test("filters travel among the topics, so a node that cannot filter ends the reader", async (t) => {
+test("filters travel among the topics", async (t) => {
   const node = await fakeNode(t, (_, response) => say(response, 400, { code: "BAD_TOPIC", detail: "topic: 'origin:hub'" }));
   const prices = new PeerClient(node).topic("prices", { origins: ["hub", idOf(1)], validKeysOnly: true });
 
-  await assert.rejects(prices.messagesAfter(0).next(), /upgrade it to 0.3.0/);
+  await assert.rejects(prices.messagesAfter(0).next(), { code: "BAD_TOPIC" });
   assert.ok(node.requests[0].includes(`topics=prices,origin:hub,origin:${idOf(1)},key:valid&`));
 });
 
@@ -372,7 +382,7 @@ test("a missing or malformed list of origins is refused, and a filtered topic st
     assert.throws(() => peer.topic("prices", { origins }), TypeError);
   }
   await peer.topic("prices", { origins: ["hub"] }).publish("tea");
-  assert.match(posts[0].name, /topics\/prices\/messages/);
+  assert.equal(posts[0].topics[0].topic, "prices");
 });
 
 test("the status of a key is unknown unless the node names one of this version", async (t) => {

@@ -60,10 +60,10 @@ test("a watch continues from its last table after quiet times and failures, unti
   assert.deepEqual(node.requests, cursors.map((after) => `GET /api/v1/values/t?origin=office&after=${after}&wait=25`));
 });
 
-test("a watch fails at a node without tables", async (t) => {
-  const node = await fakeNode(t, (_, response) => refuse(response, 404, "NO_SUCH_PATH"));
+test("a watch ends at a refusal", async (t) => {
+  const node = await fakeNode(t, (_, response) => refuse(response, 403, "MISSING_RIGHT"));
 
-  await assert.rejects(new PeerClient(node).values("t").watch().next(), { code: "NO_SUCH_PATH", message: /0\.5\.0 or later/ });
+  await assert.rejects(new PeerClient(node).values("t").watch().next(), { code: "MISSING_RIGHT" });
 });
 
 test("wrong arguments are refused before any request", async (t) => {

@@ -200,7 +200,7 @@ def _parse_row(event: Event) -> Row:
         delivery = parse_delivery(members)
         return Row(delivery.sequence, delivery.hash, delivery, rewound_at, time.monotonic())
     if event.payload is None:
-        raise ValueError("a message has no raw payload, so the node may be older than 0.3.0")
+        raise ValueError("a message has no raw payload")
     message = parse_message(members, event.payload)
     return Row(message.position, message.id, message, rewound_at, time.monotonic())
 

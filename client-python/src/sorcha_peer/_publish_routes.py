@@ -34,14 +34,7 @@ async def post_bulk(api: Api, batches: Sequence[Batch], query: str) -> AsyncGene
     """Yields the outcomes of batches of different topics after the fsync, and again after a wait for copies."""
     lines_left = 2 if query else 1
     partial = b""
-    try:
-        response = await api.open("POST", f"/messages{query}", _encode(batches))
-    except PeerError as error:
-        # An older node takes the mark of a deadline for too many headers, and refuses all topics of the request.
-        if error.status != 400 or "at most 16 headers" not in error.detail or not any(map(_has_deadline, batches)):
-            raise
-        yield [Outcome([], _too_old() if _has_deadline(batch) else None) for batch in batches]
-        return
+    response = await api.open("POST", f"/messages{query}", _encode(batches))
     async with aclosing(api.chunks(response)) as chunks:
         async for chunk in chunks:
             *lines, partial = (partial + chunk).split(b"\n")
@@ -62,26 +55,12 @@ async def post_single(api: Api, batches: Sequence[Batch], query: str) -> AsyncGe
     headers["Idempotency-Key"] = group.key
     deadline = message.expires_at_millis
     route = f"messages{query}" if deadline is None else f"expiring?expiresAt={deadline}{query.replace('?', '&')}"
-    try:
-        response = await api.json("POST", f"/topics/{message.topic}/{route}", message.payload, headers)
-    except PeerError as error:
-        if deadline is not None and error.code == "NO_SUCH_PATH":
-            raise _too_old() from None
-        raise
+    response = await api.json("POST", f"/topics/{message.topic}/{route}", message.payload, headers)
     try:
         receipts = _parse_receipts(response, 1)
     except (KeyError, TypeError):
         raise bad_response("the response has no receipt") from None
     yield [Outcome(receipts)]
-
-
-def _has_deadline(batch: Batch) -> bool:
-    return any(message.expires_at_millis is not None for message in batch.messages)
-
-
-def _too_old() -> PeerError:
-    detail = "the node cannot publish a message with a deadline (expected: a node of version 0.5.0 or later)"
-    return PeerError("BAD_PARAMETER", 400, detail)
 
 
 def _encode(batches: Sequence[Batch]) -> bytes:

@@ -79,13 +79,7 @@ class TableRoutes:
         if self.origin is not None:
             query = {"origin": self.origin, **query}
         path = f"/values/{self.topic}{'?' if query else ''}{urlencode(query, quote_via=quote)}"
-        try:
-            document = await api.json(method, path, body)
-        except PeerError as error:
-            if error.code == "NO_SUCH_PATH":
-                detail = "the node has no tables of values (expected: a node of version 0.5.0 or later)"
-                raise PeerError(error.code, error.status, detail) from None
-            raise
+        document = await api.json(method, path, body)
         try:
             return parse(document)
         except (AttributeError, KeyError, TypeError, ValueError):

@@ -135,7 +135,6 @@ final class Forwarder {
         if (!next.isEmpty()) {
           hasReceived = true;
           position = next.getLast().sequence();
-          // A node of 0.2.0 does not mark what a rewind repeats, so any move counts.
           if (next.getFirst().followsMove() || written.isOutdatedBy(next.getFirst())) {
             forgetWritten(next.getFirst().rewoundAt());
           }

@@ -152,10 +152,8 @@ final class MqttLossesIT {
       until(() -> rig.broker.received().size() == 1);
       List<Map.Entry<String, String>> copied = rig.broker.received().getFirst().properties();
       var id = copied.stream().filter(it -> it.getKey().equals("sorcha-id")).toList();
-      var released = List.of(id.getFirst(), Map.entry("sorcha-topic", "to.lamp"));
 
       publish(rig, "site-2/shore/to.lamp", "on", copied);
-      publish(rig, "shore/to.lamp", "of an earlier version", released);
       publish(rig, "replies/lamp", "done", copied);
       publish(rig, "shore/to.lamp/state", "on", copied);
       publish(rig, "shore/to.lamp", "in the same topic", copied);
@@ -163,7 +161,7 @@ final class MqttLossesIT {
 
       assertThat(rig.readings(4)).containsExactly("done", "on", "in the same topic", "only the ID");
       assertThat(importer.stop()).isEqualTo(143);
-      assertThat(importer.output()).contains("published 4 messages", "(loop 3)");
+      assertThat(importer.output()).contains("published 4 messages", "(loop 2)");
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.sinks.packets;
 
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The user property by which a route recognises a message that any bridge has written. It is bound
@@ -14,14 +13,11 @@ public final class MqttLoopMark {
   /** A further property, by which an {@link MqttMirror} recognises its own retained messages. */
   public static final String OWNER = "sorcha-retained-by";
 
-  /** A bridge of version 0.4.0 writes these, but no mark. */
-  private static final Set<String> RELEASED_NAMES = Set.of("sorcha-id", "sorcha-topic");
-
   private MqttLoopMark() {}
 
   /** Whether the bridge reads the user property with this name. */
   static boolean reads(String name) {
-    return name.equals(NAME) || name.equals(OWNER) || RELEASED_NAMES.contains(name);
+    return name.equals(NAME) || name.equals(OWNER);
   }
 
   /** Returns the topic's length and a checksum. RabbitMQ turns dots into slashes, so this does. */
@@ -35,10 +31,7 @@ public final class MqttLoopMark {
    */
   static boolean isEcho(String topic, byte[] payload, Map<String, String> properties) {
     String mark = properties.get(NAME);
-    if (mark == null) {
-      return properties.keySet().containsAll(RELEASED_NAMES);
-    }
-    if (!mark.matches("[0-9]{1,5}-.*")) {
+    if (mark == null || !mark.matches("[0-9]{1,5}-.*")) {
       return false;
     }
     int start = topic.length() - Integer.parseInt(mark, 0, mark.indexOf('-'), 10);
