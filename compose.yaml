@@ -1,4 +1,4 @@
-# Five nodes, Prometheus and Grafana for trials on one machine: docs/operate/clusters.md
+# A private network of five nodes, Prometheus and Grafana for trials on one machine: docs/operate/clusters.md
 #
 #   podman-compose up -d                   or docker compose up -d
 #   https://127.0.0.1:5002/admin/peers     dashboard of the node alder
@@ -17,6 +17,8 @@ x-node: &node
   mem_limit: 512m
   restart: unless-stopped
   stop_grace_period: 20s
+  # Older versions of podman-compose cannot wait until another service has ended.
+  entrypoint: [sh, -c, "until [ -d /authority/keys ]; do sleep 0.2; done; exec sorcha-peer run"]
 
 x-settings: &settings
   # Five nodes start at once: the quick compiler alone takes a third less processor time.
@@ -24,12 +26,30 @@ x-settings: &settings
   # Nothing outside is asked: the nodes see each other's addresses.
   PeerService__NetworkAddress__StunServers: "[]"
   PeerService__NetworkAddress__HttpLookupServices: "[]"
-  PeerService__NetworkAddress__PortMapping: "false"
+  # The nodes admit themselves to a private network with the key that the service "authority" creates.
+  PeerService__Security__AuthorityKey: /authority/keys/ca.key
+  PeerService__Security__AuthorityCertificate: /authority/keys/ca.crt
   # Applications in other containers reach the APIs, with TLS and a token.
   PeerService__ApiAddress: 0.0.0.0
   PeerService__ApiGrpcAddress: 0.0.0.0
 
 services:
+  # Creates the network's key at the first start, and ends.
+  authority:
+    <<: *node
+    container_name: ${PREFIX:-sorcha-peer}-authority
+    restart: "no"
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        [ ! -d /data/keys ] || exit 0
+        rm -rf /data/new
+        sorcha-peer network create trial --data-dir /data/new
+        mv /data/new/network /data/keys
+        rm -r /data/new
+    volumes: ["authority:/data"]
+
   alder:
     <<: *node
     container_name: ${PREFIX:-sorcha-peer}-alder
@@ -40,7 +60,7 @@ services:
       PeerService__Api__HostNames: alder
       PeerService__PeerDiscovery__BootstrapNodes: birch:5001,cedar:5001
     ports: ["127.0.0.1:${API_PORT:-5002}:5002"]
-    volumes: ["alder:/data"]
+    volumes: ["alder:/data", "authority:/authority:ro"]
 
   birch:
     <<: *node
@@ -51,7 +71,7 @@ services:
       PeerService__NodeId: birch
       PeerService__Api__HostNames: birch
       PeerService__PeerDiscovery__BootstrapNodes: alder:5001,cedar:5001
-    volumes: ["birch:/data"]
+    volumes: ["birch:/data", "authority:/authority:ro"]
 
   cedar:
     <<: *node
@@ -62,7 +82,7 @@ services:
       PeerService__NodeId: cedar
       PeerService__Api__HostNames: cedar
       PeerService__PeerDiscovery__BootstrapNodes: alder:5001,birch:5001
-    volumes: ["cedar:/data"]
+    volumes: ["cedar:/data", "authority:/authority:ro"]
 
   dogwood:
     <<: *node
@@ -73,7 +93,7 @@ services:
       PeerService__NodeId: dogwood
       PeerService__Api__HostNames: dogwood
       PeerService__PeerDiscovery__BootstrapNodes: alder:5001,birch:5001
-    volumes: ["dogwood:/data"]
+    volumes: ["dogwood:/data", "authority:/authority:ro"]
 
   elm:
     <<: *node
@@ -84,7 +104,7 @@ services:
       PeerService__NodeId: elm
       PeerService__Api__HostNames: elm
       PeerService__PeerDiscovery__BootstrapNodes: alder:5001,birch:5001
-    volumes: ["elm:/data"]
+    volumes: ["elm:/data", "authority:/authority:ro"]
 
   prometheus:
     image: docker.io/prom/prometheus:v3.15.0
@@ -131,6 +151,7 @@ networks:
     name: ${PREFIX:-sorcha-peer}
 
 volumes:
+  authority:
   alder:
   birch:
   cedar:

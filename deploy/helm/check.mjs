@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 
 const MANIFESTS = "../kubernetes/sorcha-peer.yaml";
-const HEAD = `# Three nodes in a Kubernetes cluster. They form an open network: see docs/operate/clusters.md.
+const HEAD = `# Three nodes in a Kubernetes cluster. They form a private network: see docs/operate/clusters.md.
 # Rendered from deploy/helm/sorcha-peer by 'deploy/helm/check --update'. Change the chart, not this file.
 `;
 
@@ -41,8 +41,8 @@ function helm() {
   }
 }
 
-function render(program, values) {
-  return execFileSync(program, ["template", "sorcha-peer", "sorcha-peer", "--values", "-"], {
+function render(program, values, ...options) {
+  return execFileSync(program, ["template", "sorcha-peer", "sorcha-peer", "--values", "-", ...options], {
     input: JSON.stringify(values),
     encoding: "utf8",
     stdio: "pipe",
@@ -127,10 +127,29 @@ function installation(values) {
 const OWN_LABELS = { "app.kubernetes.io/name": "sorcha-peer", "app.kubernetes.io/instance": "sorcha-peer" };
 const OWN_PODS = { podSelector: { matchLabels: OWN_LABELS } };
 const PRIVATE = { privateNetwork: { name: "acme" } };
+const OPEN = { config: { Security: { Trust: "open" } } };
 
 const BEHAVIOUR = {
+  "a new installation is private"() {
+    for (const [config, name] of [[{}, "sorcha-peer"], [{ Network: "acme" }, "acme"]]) {
+      const { env, secret, ofKind } = installation({ config });
+      assert.equal(env.PeerService__Security__Trust, "ca");
+      assert.deepEqual(ofKind("Job")[0].spec.template.spec.containers[0].command.slice(1), [name, secret]);
+    }
+  },
+  "the node's own trust settings replace the private network"() {
+    const env = [{ name: "PeerService__Security__TrustedCAs", value: "ca.pem" }];
+    for (const values of [OPEN, { env }, { config: { security: { "invitation-file": "invitation" } } }])
+      assert.equal(installation(values).secret, undefined);
+  },
+  "an open release, or one with outside peers, must choose whom it accepts"() {
+    const choices = /privateNetwork.name=sorcha-peer .* config.Security.Trust=open/;
+    assert.throws(() => render(program, {}, "--is-upgrade"), choices);
+    assert.throws(() => render(program, { config: { PeerDiscovery: { BootstrapNodes: ["peer.example.org:5001"] } } }), choices);
+    for (const values of [OPEN, PRIVATE]) assert.equal(render(program, values, "--is-upgrade"), render(program, values));
+  },
   "an open installation admits only its own pods to the peer port"() {
-    for (const config of [{}, { Network: "acme" }, { Security: { Trust: "open", TrustedCAs: "ca.pem" } }])
+    for (const config of [OPEN.config, { ...OPEN.config, Network: "acme" }, { Security: { Trust: "open", TrustedCAs: "ca.pem" } }])
       assert.deepEqual(installation({ config }).peerSources(), [OWN_PODS]);
   },
   "nodes that refuse strangers can be reached from anywhere"() {
@@ -143,7 +162,7 @@ const BEHAVIOUR = {
   },
   "peersFrom names the only other sources"() {
     const office = { ipBlock: { cidr: "192.0.2.0/24" } };
-    for (const values of [{}, PRIVATE])
+    for (const values of [OPEN, PRIVATE])
       assert.deepEqual(installation({ ...values, networkPolicy: { peersFrom: [office] } }).peerSources(), [OWN_PODS, office]);
   },
   "the APIs accept every name of the services and the pod, and the configured ones"() {

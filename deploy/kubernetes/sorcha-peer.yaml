@@ -1,4 +1,4 @@
-# Three nodes in a Kubernetes cluster. They form an open network: see docs/operate/clusters.md.
+# Three nodes in a Kubernetes cluster. They form a private network: see docs/operate/clusters.md.
 # Rendered from deploy/helm/sorcha-peer by 'deploy/helm/check --update'. Change the chart, not this file.
 ---
 # Source: sorcha-peer/templates/network-policy.yaml
@@ -37,6 +37,27 @@ spec:
         - port: api
         - port: api-grpc
 ---
+# Source: sorcha-peer/templates/network-policy.yaml
+# Members may connect from anywhere. The label leaves out pods that are still open during an upgrade.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: sorcha-peer-members
+  labels:
+    app.kubernetes.io/name: sorcha-peer
+    app.kubernetes.io/instance: sorcha-peer
+    app.kubernetes.io/version: "0.6.0"
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: sorcha-peer
+      app.kubernetes.io/instance: sorcha-peer
+      sorcha-peer-trust: members
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - port: peers
+---
 # Source: sorcha-peer/templates/disruption-budget.yaml
 # One node at a time: a transaction has copies on at least two others.
 apiVersion: policy/v1
@@ -69,7 +90,6 @@ data:
   peer.yaml: |
     NetworkAddress:
       HttpLookupServices: []
-      PortMapping: false
       StunServers: []
     PeerDiscovery:
       BootstrapNodes:
@@ -148,9 +168,10 @@ spec:
         app.kubernetes.io/name: sorcha-peer
         app.kubernetes.io/instance: sorcha-peer
         app.kubernetes.io/version: "0.6.0"
+        sorcha-peer-trust: members
       annotations:
         kubectl.kubernetes.io/default-container: node
-        checksum/config: 48097cfd6598b5c1db61a4e94d0e6a1f86d0ef33a854253197e8da8786d0b6fb
+        checksum/config: 48222d9cecf4d40edf0a9c2c00692e3393d7db66783ef79355700e00cdedcba2
     spec:
       automountServiceAccountToken: false
       # Links would set variables such as SORCHA_PEER_PORT, which look like the node's own.
@@ -243,6 +264,12 @@ spec:
               value: 0.0.0.0
             - name: PeerService__ApiGrpcAddress
               value: 0.0.0.0
+            - name: PeerService__Security__AuthorityCertificate
+              value: "/etc/sorcha-peer-network/ca.crt"
+            - name: PeerService__Security__AuthorityKey
+              value: "/etc/sorcha-peer-network/ca.key"
+            - name: PeerService__Security__Trust
+              value: "ca"
           ports:
             - name: peers
               containerPort: 5001
@@ -284,6 +311,9 @@ spec:
             - name: config
               mountPath: /etc/sorcha-peer
               readOnly: true
+            - name: network
+              mountPath: /etc/sorcha-peer-network
+              readOnly: true
       volumes:
         - name: tmp
           emptyDir: {}
@@ -294,6 +324,10 @@ spec:
           configMap:
             name: sorcha-peer-suspended
             optional: true
+        - name: network
+          secret:
+            secretName: "sorcha-peer-authority"
+            defaultMode: 0440
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -302,3 +336,97 @@ spec:
         resources:
           requests:
             storage: 4Gi
+---
+# Source: sorcha-peer/templates/authority.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: sorcha-peer-authority
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: "0"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+---
+# Source: sorcha-peer/templates/authority.yaml
+# The job can neither read nor change a Secret.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: sorcha-peer-authority
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: "0"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create]
+---
+# Source: sorcha-peer/templates/authority.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: sorcha-peer-authority
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: "1"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: sorcha-peer-authority
+subjects:
+  - kind: ServiceAccount
+    name: sorcha-peer-authority
+---
+# Source: sorcha-peer/templates/authority.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: sorcha-peer-authority
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: "2"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 3
+  # 'kubectl apply' knows no hooks, and cannot change a job that still exists.
+  ttlSecondsAfterFinished: 600
+  # The pod has none of the nodes' labels, or the services would select it.
+  template:
+    spec:
+      restartPolicy: Never
+      serviceAccountName: sorcha-peer-authority
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        # Otherwise each start would open the node's key to the group.
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: create-authority
+          command: [/usr/lib/sorcha-peer/create-authority, "sorcha-peer", sorcha-peer-authority]
+          image: "sorcha-peer:0.6.0"
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 640Mi
+            requests:
+              cpu: 250m
+              memory: 512Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: tmp
+          emptyDir:
+            medium: Memory

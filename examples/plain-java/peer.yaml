@@ -1,5 +1,5 @@
 # docs/reference/configuration.md describes every key.
-listen-address: 0.0.0.0
+# The node stays on this machine until it is a member of a private network, or has a bootstrap node on another machine.
 listen-port: 5001
 api-port: 5002
 peer-discovery:

@@ -10,9 +10,10 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Without these values the network is open. Set a name, one of the secrets, or both.
+# Without a secret, the chart creates a private network and stores its key in a new Secret. For an open network, in which
+# whoever reaches a pod can read and publish, set config.Security.Trust to "open" instead.
 privateNetwork:
-  # The network's name. Without a secret, the chart creates the network and stores its key in a new Secret.
+  # The network's name. If this is empty, a new network is named like the pods.
   name: ""
   # Secret with "ca.key" and "ca.crt" from 'sorcha-peer network create'. The pods admit themselves with it.
   authoritySecret: ""
@@ -36,7 +37,6 @@ config:
     # The address that an outside server sees is not the pod's.
     StunServers: []
     HttpLookupServices: []
-    PortMapping: false
 
 # Environment variables, such as PeerService__Section__Key from a secret, or OTEL_EXPORTER_OTLP_ENDPOINT.
 env: []

@@ -1,5 +1,6 @@
 {{- /*
-How the pods become members of a private network, as JSON. It is empty if privateNetwork is not set.
+How the pods become members of a private network, as JSON. It is empty if the node's own settings say whom it accepts.
+  name     the network's name, if the chart knows it
   secret   the Secret that each pod mounts at /etc/sorcha-peer-network
   create   whether the chart creates that Secret
   env      the variables that make the node use it
@@ -11,9 +12,20 @@ How the pods become members of a private network, as JSON. It is empty if privat
 {{- if gt (len $secrets) 1 -}}
   {{- fail "privateNetwork: set only one of authoritySecret, invitationSecret and certificatesSecret" -}}
 {{- end -}}
+{{- $settings := include "sorcha-peer.settings" . | fromJson -}}
+{{- $name := $network.name -}}
+{{- if not (or $name $secrets (include "sorcha-peer.namesTrust" .)) -}}
+  {{- $name = $settings.network | default (include "sorcha-peer.name" . | replace "." "-") | toString -}}
+  {{- $choices := printf "set privateNetwork.name=%s for a new private network, or config.Security.Trust=open to accept anyone" $name -}}
+  {{- /* A new private network would cut the pods off from the peers that they have, or are meant to have. */ -}}
+  {{- if and .Release.IsUpgrade (not (include "sorcha-peer.hasMembers" .)) -}}
+    {{- fail (printf "this release was not told whom to accept (%s)" $choices) -}}
+  {{- else if get $settings "peerdiscovery.bootstrapnodes" -}}
+    {{- fail (printf "config.PeerDiscovery.BootstrapNodes is set, but not whom to accept (%s)" $choices) -}}
+  {{- end -}}
+{{- end -}}
 {{- $membership := dict -}}
-{{- if or $network.name $secrets -}}
-  {{- $settings := include "sorcha-peer.settings" . | fromJson -}}
+{{- if or $name $secrets -}}
   {{- $trust := get $settings "security.trust" | default "ca" | toString -}}
   {{- if ne (lower $trust) "ca" -}}
     {{- fail (printf "config.Security.Trust: %s (expected: ca or nothing, because privateNetwork is set)" $trust) -}}
@@ -36,9 +48,28 @@ How the pods become members of a private network, as JSON. It is empty if privat
     {{- $_ := set $env "PeerService__Security__AuthorityCertificate" "/etc/sorcha-peer-network/ca.crt" -}}
   {{- end -}}
   {{- $secret := first $secrets | default (printf "%s-authority" (include "sorcha-peer.name" .)) -}}
-  {{- $membership = dict "secret" $secret "create" (empty $secrets) "env" $env -}}
+  {{- $membership = dict "name" $name "secret" $secret "create" (empty $secrets) "env" $env -}}
 {{- end -}}
 {{- toJson $membership -}}
+{{- end -}}
+
+{{- /* Not empty if config or env has one of the node's own settings about whom it accepts. */ -}}
+{{- define "sorcha-peer.namesTrust" -}}
+{{- $settings := include "sorcha-peer.settings" . | fromJson -}}
+{{- range .Values.env -}}
+  {{- $_ := set $settings (.name | lower | trimPrefix "peerservice__" | replace "__" ".") true -}}
+{{- end -}}
+{{- range list "trust" "trustedcas" "allowedpeers" "invitation" "invitationfile" "authoritykey" -}}
+  {{- if get $settings (print "security." .) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* "true" if the installed pods are members of a private network. */ -}}
+{{- define "sorcha-peer.hasMembers" -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "sorcha-peer.name" .) -}}
+{{- range dig "spec" "template" "spec" "volumes" list $installed -}}
+  {{- if eq .name "network" }}true{{ end -}}
+{{- end -}}
 {{- end -}}
 
 {{- /* "true" if the nodes themselves refuse strangers, through privateNetwork or through config.Security. */ -}}

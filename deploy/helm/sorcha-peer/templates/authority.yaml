@@ -8,11 +8,8 @@ to the release, so it outlives 'helm uninstall' as the volumes do.
 {{- $name := $membership.secret -}}
 
 {{- /* A second key would split the network. */ -}}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "sorcha-peer.name" .) -}}
-{{- range dig "spec" "template" "spec" "volumes" list $installed -}}
-  {{- if eq .name "network" -}}
-    {{- fail (printf "the pods already belong to a network, but the Secret %s is missing (restore it from your copy, or name the secret that they use in privateNetwork)" $name) -}}
-  {{- end -}}
+{{- if include "sorcha-peer.hasMembers" . -}}
+  {{- fail (printf "the pods already belong to a network, but the Secret %s is missing (restore it from your copy, or name the secret that they use in privateNetwork)" $name) -}}
 {{- end -}}
 
 apiVersion: v1
@@ -60,7 +57,7 @@ spec:
         {{- include "sorcha-peer.podSecurity" . | nindent 8 }}
       containers:
         - name: create-authority
-          command: [/usr/lib/sorcha-peer/create-authority, {{ .Values.privateNetwork.name | quote }}, {{ $name }}]
+          command: [/usr/lib/sorcha-peer/create-authority, {{ $membership.name | quote }}, {{ $name }}]
           {{- include "sorcha-peer.container" . | nindent 10 }}
           volumeMounts:
             - name: tmp

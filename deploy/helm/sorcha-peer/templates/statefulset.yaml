@@ -191,7 +191,7 @@ spec:
           secret:
             secretName: {{ . | quote }}
             defaultMode: 0440
-            {{- if $.Values.privateNetwork.invitationSecret }}
+            {{- if ($.Values.privateNetwork | default dict).invitationSecret }}
             # Only a pod that is not a member yet needs the invitation.
             optional: true
             {{- end }}

@@ -8,6 +8,8 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.address.AddressLookUps;
 import dev.sorcha.peer.node.address.InterfaceMonitor;
+import dev.sorcha.peer.node.config.ConfigException;
+import dev.sorcha.peer.node.config.Exposure;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.TrustedPeerLimits;
 import dev.sorcha.peer.node.datadir.NodeFile;
@@ -44,6 +46,7 @@ import dev.sorcha.peer.node.peering.StartReport;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.peers.PeersFile;
 import dev.sorcha.peer.node.store.sequence.SequenceMark;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
@@ -82,6 +85,7 @@ final class Assembly {
       NodeSpans spans,
       Storage.Opened storage,
       Engine engine,
+      Exposure exposure,
       PeerNetwork network,
       KeyDirectory keys) {
 
@@ -111,7 +115,7 @@ final class Assembly {
       Self self = identify();
       Adapters adapters = openAdapters(self);
       NodeParts running = startMaintenance(self, adapters, startCore(self, adapters));
-      PeerNode node = serve(running, adapters.storage().queueFile());
+      PeerNode node = serve(running, adapters);
       started = true;
       return node;
     } catch (StageException failed) {
@@ -206,6 +210,7 @@ final class Assembly {
             spans.isEnabled(),
             deliveries::committed);
     TransactionStore store = storage.store();
+    Exposure exposure = exposure(self.setup(), store.loader().knownPeers());
     Engine engine =
         new Engine(
             inForce, dataDir, store, mailbox, Engine.Host.ofProcess(settings, context.clock()));
@@ -218,11 +223,20 @@ final class Assembly {
         PeerNetwork.open(
             context,
             self.setup(),
+            exposure.listenHost(),
             environment.wire(),
             store.loader()::readChunk,
             store::savingBytes,
             environment.inputFilter().apply(mailbox));
-    return new Adapters(spans, storage, engine, network, keys);
+    return new Adapters(spans, storage, engine, exposure, network, keys);
+  }
+
+  private Exposure exposure(NetworkSetup setup, PeersFile.Known known) throws StageException {
+    try {
+      return Exposure.of(settings, setup.network().isPresent(), known.pins(), known.peers());
+    } catch (ConfigException undecided) {
+      throw new StageException("config", StageException.CONFIGURATION, undecided);
+    }
   }
 
   private Core startCore(Self self, Adapters adapters) throws StoreException {
@@ -247,7 +261,11 @@ final class Assembly {
     NodeConfig config =
         engine
             .coreConfig(id, port, self.roles())
-            .withMembership(inForce.membership().withIsLeaf(self.setup().isLeaf()))
+            .withMembership(
+                inForce
+                    .membership()
+                    .withIsLeaf(self.setup().isLeaf())
+                    .withIsConfined(adapters.exposure().isConfined()))
             .withPinsKeys(!closed)
             .withOutbox(engine.outboxConfig(inForce))
             .withLimits(inForce.limits());
@@ -351,7 +369,7 @@ final class Assembly {
   }
 
   /** Opens the local API, and announces that the node is ready. */
-  private PeerNode serve(NodeParts node, Path queueFile) throws StartException, IOException {
+  private PeerNode serve(NodeParts node, Adapters adapters) throws StartException, IOException {
     parts.add(node.engine()::sayGoodbye);
     parts.add(() -> node.journal().happened(EventLines.stopping()));
     ApiWiring api = new ApiWiring(context, node);
@@ -361,9 +379,10 @@ final class Assembly {
     PeerId id = node.setup().identity().id();
     PeerAddress address = node.network().address();
     Map<String, String> local = listeners.map(ApiWiring::addresses).orElse(Map.of());
+    Path queueFile = adapters.storage().queueFile();
     parts.add(
         NodeFile.write(node.directory().path(), settings.name(), queueFile, id, address, local));
-    new StartReport(context, node.setup()).discovery();
+    new StartReport(context, node.setup()).discovery(adapters.exposure());
     node.journal().happened(EventLines.started(PeerNode.VERSION, id));
     context.log().stage("ready", "ok", (System.nanoTime() - startNanos) / 1_000_000 + " ms");
     return new PeerNode(context, node, api.services(), listeners, deliveries);

@@ -40,7 +40,7 @@ final class NetcheckIT {
     assertThat(told.out())
         .containsPattern("Interface +127\\.0\\.0\\.1")
         .containsPattern("VERDICT +This machine only")
-        .containsPattern("FIX +listen beyond it: --listen-address 0\\.0\\.0\\.0\n$");
+        .containsPattern("FIX +listen beyond it: remove ListenAddress, .* Security.Trust: open\n$");
   }
 
   @Test

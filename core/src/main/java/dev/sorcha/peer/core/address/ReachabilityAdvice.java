@@ -52,7 +52,8 @@ record ReachabilityAdvice(String verdict, String fix, boolean good) {
       return new ReachabilityAdvice(
           "This machine only. The peer port listens on loopback, where no other machine can dial"
               + " it.",
-          "listen beyond it: --listen-address 0.0.0.0",
+          "listen beyond it: remove ListenAddress, and create or join a private network, or accept"
+              + " anyone with Security.Trust: open",
           false);
     }
     String at = facts.advertised().map(address -> " at " + address).orElse("");

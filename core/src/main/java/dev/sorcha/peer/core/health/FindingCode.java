@@ -319,7 +319,8 @@ public enum FindingCode {
       "Standalone",
       "No other bootstrap node is configured, and no full node has connected. Submissions stay on"
           + " this node, except that leaves read their topics.",
-      "name a bootstrap node with --bootstrap HOST:PORT, or let another node name this one",
+      "name a bootstrap node with --bootstrap HOST:PORT, or let another node name this one; nodes on"
+          + " other machines can do that only in a private network or with Security.Trust",
       List.of("node.loop-silent", "node.starting")),
   NET_SMALL(
       "net.small-network",

@@ -36,6 +36,8 @@ import java.time.Duration;
  * @param metered whether the node's line is paid by the byte: it then keeps one link, asks not to
  *     be dialled, and checks no other peers; default false
  * @param isLeaf whether this node's certificate has the role {@code leaf}; it is not a setting
+ * @param isConfined whether the node was not told whom to accept. It then ignores the addresses of
+ *     other machines until it gets a bootstrap node on one; it is not a setting
  */
 @RecordBuilder
 public record MembershipConfig(
@@ -56,7 +58,8 @@ public record MembershipConfig(
     int maxDeparted,
     Duration redialInterval,
     boolean metered,
-    boolean isLeaf)
+    boolean isLeaf,
+    boolean isConfined)
     implements MembershipConfigBuilder.With {
 
   private static final Duration REDIAL_INTERVAL = Duration.ofSeconds(10);
@@ -175,6 +178,7 @@ public record MembershipConfig(
         maxDeparted,
         redialInterval,
         metered,
+        false,
         false);
   }
 

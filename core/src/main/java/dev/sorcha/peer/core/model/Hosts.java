@@ -59,6 +59,11 @@ public final class Hosts {
     return scopeOf(host) == Scope.LOOPBACK;
   }
 
+  /** Whether the text is a loopback address or the name {@code localhost}. */
+  public static boolean namesLoopback(String host) {
+    return isLoopback(host) || host.equalsIgnoreCase("localhost");
+  }
+
   /**
    * The scope from which the address can be reached. It is {@link Scope#NONE} for names and for
    * addresses that cannot be dialled (threat A10). Those are unspecified, multicast, broadcast and

@@ -52,6 +52,11 @@ public record PeerAddress(String host, int port, String path) {
     return isWebSocket() || (!Hosts.isIpLiteral(host) && NAME.matcher(host).matches());
   }
 
+  /** Whether the address leads to this machine's loopback interface. */
+  public boolean isLoopback() {
+    return Hosts.namesLoopback(host);
+  }
+
   /**
    * Reads {@code host:port}, {@code [ipv6]:port}, {@code wss://host[:port][/path]}, or the original
    * services' {@code https://host:port}. Blanks at the ends are ignored.

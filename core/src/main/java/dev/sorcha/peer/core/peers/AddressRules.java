@@ -12,6 +12,7 @@ import java.util.Optional;
  * Decides which claimed addresses may be dialled at all (threats A8, A10). An address must be an IP
  * literal on a port that a peer could have. Its scope may not be narrower than that of its source,
  * and it may not be this node's own. The members of a closed network may also give names and URLs.
+ * A confined node takes only loopback addresses.
  */
 final class AddressRules {
 
@@ -30,11 +31,18 @@ final class AddressRules {
   /** Whether an address is configured at which a load balancer may stand before this node. */
   private final boolean hasExternalAddress;
 
+  private boolean isConfined;
+
   AddressRules(PeerInfo self, int listenPort, boolean allowsNames) {
     this.listenPort = listenPort;
     this.hasExternalAddress = self.address().filter(at -> !Hosts.isLoopback(at.host())).isPresent();
     this.allowsNames = allowsNames;
     self.address().ifPresent(own::add);
+  }
+
+  /** Sets whether peers may name only addresses on this machine. */
+  void setConfined(boolean confined) {
+    isConfined = confined;
   }
 
   /** Remembers an address at which this node reached itself. */
@@ -54,6 +62,9 @@ final class AddressRules {
    * @param tellerHost address of that peer, as its connection shows it
    */
   boolean mayName(String tellerHost, PeerAddress address) {
+    if (isConfined && !address.isLoopback()) {
+      return false;
+    }
     if (address.isNamed()) {
       return allowsNames && isPeerPort(address.port()) && !isOwn(address);
     }

@@ -89,6 +89,7 @@ public final class PeerDirectory {
     this.random = random;
     this.self = self.id();
     this.rules = new AddressRules(self, listenPort, /* allowsNames= */ !pinsKeys);
+    rules.setConfined(config.isConfined());
     this.bootstraps = new Bootstraps(config, pinsKeys, random);
     boolean believesHearsay = config.isLeaf() || (config.metered() && !pinsKeys);
     this.departed = new Departed(config.departedFor(), config.maxDeparted(), believesHearsay);
@@ -150,6 +151,9 @@ public final class PeerDirectory {
       List<BootstrapNode> bootstrap, int minHealthyPeers, Instant now, Effects out) {
     config = config.withMinHealthyPeers(minHealthyPeers);
     health.onReconfigured(minHealthyPeers);
+    if (bootstrap.stream().anyMatch(node -> !node.address().isLoopback())) {
+      rules.setConfined(false);
+    }
     bootstraps.onReconfigured(bootstrap, now, out);
     assess(out);
   }

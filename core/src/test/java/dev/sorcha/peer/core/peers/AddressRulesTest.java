@@ -6,6 +6,8 @@ import static dev.sorcha.peer.core.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Effect;
+import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
@@ -192,6 +194,29 @@ final class AddressRulesTest {
     assertThat(
             rules.resolved(claim, TELLER, Optional.empty()).address().filter(PeerAddress::isNamed))
         .isEmpty();
+  }
+
+  @Test
+  void confinedNodeIgnoresOtherMachinesUntilItGetsABootstrapNodeOnOne() {
+    PeersFixture bench = new PeersFixture(MembershipConfig.DEFAULT.withIsConfined(true));
+    bench.starts();
+    bench.reached(info(peer(1), "127.0.0.1", 5011));
+    PeerInfo remote = info(peer(2), "192.0.2.7", 5001);
+    bench.tells(peer(1), "127.0.0.1", remote, info(peer(3), "127.0.0.1", 5021));
+    bench.claims(info(peer(4), "192.0.2.8", 5031), "127.0.0.1");
+    bench.others = Optional.of(PeersFixture.Conduct.ANSWERS);
+    bench.passes(Duration.ofMinutes(20));
+
+    assertThat(bench.knows(peer(2))).isFalse();
+    assertThat(bench.knows(peer(3))).isTrue();
+    assertThat(bench.calls).extracting(call -> call.where().host()).containsOnly("127.0.0.1");
+
+    bench.directory.onReconfigured(
+        List.of(BootstrapNode.parse("192.0.2.9:5001")), 5, bench.now, bench.out());
+    bench.reached(info(peer(5), "192.0.2.9", 5001));
+    bench.tells(peer(5), "192.0.2.9", remote);
+
+    assertThat(bench.knows(peer(2))).isTrue();
   }
 
   @Test

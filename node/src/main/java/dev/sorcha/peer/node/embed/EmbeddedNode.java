@@ -224,7 +224,9 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     /**
-     * Sets the address and port for peers, by default all addresses and 5001.
+     * Sets the address and port for peers. The default is port 5001, on all addresses if the node
+     * is a member, has a trust setting or has a bootstrap node on another machine. Any other node
+     * listens only on loopback.
      *
      * @param host IP address
      * @param port 0 for any free port
@@ -295,7 +297,7 @@ public final class EmbeddedNode implements AutoCloseable {
           new AddressSettings(
               isNamed(configuration, "StunServers") ? asked.stunServers() : List.of(),
               isNamed(configuration, "HttpLookupServices") ? asked.httpServices() : List.of(),
-              isNamed(configuration, "PortMapping") && asked.portMapping(),
+              asked.portMapping(),
               asked.preferIpv6(),
               asked.frontEnds());
       return configuration

@@ -2,9 +2,9 @@ package dev.sorcha.peer.node.health;
 
 import dev.sorcha.peer.client.internal.Pem;
 import dev.sorcha.peer.core.health.TransactionRules;
-import dev.sorcha.peer.core.model.Hosts;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Scope;
+import dev.sorcha.peer.node.config.ConfigException;
+import dev.sorcha.peer.node.config.Exposure;
 import dev.sorcha.peer.node.config.FrontEndSettings;
 import dev.sorcha.peer.node.config.JoinSettings;
 import dev.sorcha.peer.node.config.ListenerSettings;
@@ -17,6 +17,8 @@ import dev.sorcha.peer.node.network.PrivateNetwork;
 import dev.sorcha.peer.node.network.enrollment.JoinAtStart;
 import dev.sorcha.peer.node.network.enrollment.JoinException;
 import dev.sorcha.peer.node.network.enrollment.Joining;
+import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.node.store.peers.PeersFile;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -68,8 +70,9 @@ public final class ConfigWarnings {
     warnings.join();
     warnings.listeners();
     warnings.frontEnds();
+    Optional<Exposure> exposure = warnings.exposure();
     if (!running) {
-      warnings.ports();
+      exposure.ifPresent(warnings::ports);
     }
     warnings.peers();
     return List.copyOf(warnings.found);
@@ -211,11 +214,24 @@ public final class ConfigWarnings {
     }
   }
 
+  /** It depends on the data folder, which may be on another machine, so a refusal is no error. */
+  private Optional<Exposure> exposure() {
+    Path file = settings.dataDir().resolve(FileNames.PEERS);
+    PeersFile.Known known = isReadable(file) ? PeersFile.load(file) : PeersFile.Known.NOBODY;
+    boolean isMember = Files.exists(settings.dataDir().resolve("network"));
+    try {
+      return Optional.of(Exposure.of(settings, isMember, known.pins(), known.peers()));
+    } catch (ConfigException undecided) {
+      found.addAll(undecided.problems());
+      return Optional.empty();
+    }
+  }
+
   /** Binds all ports at once, so that two keys with the same port are found, too. */
-  private void ports() {
+  private void ports(Exposure exposure) {
     ListenerSettings listeners = settings.listeners();
     try (OpenParts bound = new OpenParts()) {
-      bind("ListenPort", settings.listenHost(), settings.port(), bound);
+      bind("ListenPort", exposure.listenHost(), settings.port(), bound);
       bind("ApiPort", listeners.apiAddress(), settings.apiPort(), bound);
       bind("ApiGrpcPort", listeners.apiGrpcAddress(), settings.apiGrpcPort(), bound);
       bind("TelemetryPort", listeners.telemetryAddress(), settings.telemetryPort(), bound);
@@ -256,8 +272,6 @@ public final class ConfigWarnings {
 
   private boolean isThisNode(PeerAddress address) {
     return address.port() == settings.port()
-        && (Hosts.scopeOf(address.host()) == Scope.LOOPBACK
-            || address.host().equalsIgnoreCase("localhost")
-            || address.host().equals(settings.externalHost()));
+        && (address.isLoopback() || address.host().equals(settings.externalHost()));
   }
 }

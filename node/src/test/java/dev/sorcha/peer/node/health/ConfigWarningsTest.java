@@ -63,6 +63,7 @@ final class ConfigWarningsTest {
         "security: {trusted-cas: none.pem}|Security.TrustedCAs: none.pem does not exist",
         "security: {certificate-path: none.pem}|Security.CertificatePath: none.pem does not exist",
         "network-address: {front-end-header: forwarded}|FrontEndHeader has no effect",
+        "network-address: {external-address: 192.0.2.7}|was not told whom to accept",
         "security: {trust: list}|Security.Trust: list needs Security.AllowedPeers",
         "PeerService: {api: {key-path: none.pem}}|Api.KeyPath: none.pem does not exist",
         "transaction-distribution: {fanout-factor: 2}|reach about 80 % of a large network",

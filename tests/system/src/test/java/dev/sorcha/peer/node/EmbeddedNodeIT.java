@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.nio.file.Files;
@@ -132,7 +133,12 @@ class EmbeddedNodeIT {
   void unknownListenHostIsRefusedByName() {
     assertThatThrownBy(() ->
             nodes.start(
-                nodes.settings("elm").with(changes -> changes.listenHost = "no such name.invalid")))
+                nodes
+                    .settings("elm")
+                    .with(changes -> {
+                      changes.listenHost = "no such name.invalid";
+                      changes.security = changes.security.withTrust(SecuritySettings.Trust.OPEN);
+                    })))
         .isInstanceOfSatisfying(
             StartException.class, failed -> assertThat(failed.exitCode()).isEqualTo(78))
         .hasMessageContaining("no such name.invalid");

@@ -87,9 +87,10 @@ final class NetLab implements AutoCloseable {
     run("newip", site);
   }
 
-  /** Starts a node in a host without waiting for it. */
+  /** Starts a node of an open network in a host without waiting for it. */
   void node(String host, Path dataDir, String... options) {
     List<String> command = new ArrayList<>(List.of("spawn", host, host + "-node"));
+    command.addAll(List.of("env", "PeerService__Security__Trust=open"));
     command.addAll(sorchaPeer("run", dataDir));
     command.addAll(List.of(options));
     run(command.toArray(String[]::new));

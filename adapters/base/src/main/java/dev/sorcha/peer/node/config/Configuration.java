@@ -195,7 +195,7 @@ public record Configuration(
               one(Keys.NODE_ID).orElseGet(Draft::hostName), value(Keys.DATA_DIR))
           .with(changes -> {
             one(Keys.PERSISTENCE_PATH).ifPresent(file -> changes.queueFile = file);
-            changes.listenHost = value(Keys.LISTEN_ADDRESS);
+            changes.listenHost = one(Keys.LISTEN_ADDRESS).orElse("");
             changes.port = value(Keys.LISTEN_PORT);
             changes.externalHost =
                 one(Keys.EXTERNAL_ADDRESS).flatMap(ValueType.dialable()::read).orElse("");

@@ -113,8 +113,7 @@ final class Keys {
           "Full, Bootstrap");
   static final Key<Integer> LISTEN_PORT = number(ROOT, "ListenPort", 0, 65_535, DEFAULT.port());
   static final Key<Path> DATA_DIR = key(ROOT, "DataDir", ValueType.path(), DEFAULT.dataDir());
-  static final Key<String> LISTEN_ADDRESS =
-      key(ROOT, "ListenAddress", ValueType.bindable(), DEFAULT.listenHost());
+  static final Key<String> LISTEN_ADDRESS = optional(ROOT, "ListenAddress", ValueType.bindable());
   static final Key<Integer> API_PORT = number(ROOT, "ApiPort", 0, 65_535, DEFAULT.apiPort());
   static final Key<Integer> API_GRPC_PORT =
       number(ROOT, "ApiGrpcPort", 0, 65_535, DEFAULT.apiGrpcPort());
@@ -149,7 +148,7 @@ final class Keys {
           "https://api.ipify.org, https://ifconfig.me/ip");
   static final Key<String> ADDRESS_FAMILY =
       key(NETWORK, "PreferredProtocol", ValueType.oneOf("IPv4", "IPv6"), "IPv4");
-  static final Key<Boolean> PORT_MAPPING = key(NETWORK, "PortMapping", ValueType.flag(), true);
+  static final Key<Boolean> PORT_MAPPING = key(NETWORK, "PortMapping", ValueType.flag(), false);
   static final Key<IpRange> FRONT_ENDS = list(NETWORK, "FrontEnds", ValueType.ipRange(), "");
   static final Key<String> FRONT_END_HEADER =
       key(

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * @param name display name, 1 to 64 characters; not an identity
  * @param dataDir data folder of the node
  * @param queueFile database of transactions, by default in the data folder
- * @param listenHost IP literal that the peer port binds, default {@code 0.0.0.0}
+ * @param listenHost IP literal that the peer port binds; if empty, {@link Exposure} chooses it
  * @param port peer port, 0 to 65535; 0 for any free port, as in tests and the demo
  * @param externalHost host, HOST:PORT or wss:// URL to advertise to peers; if empty, each peer uses
  *     the source address of the connection
@@ -375,7 +375,7 @@ public record NodeSettings(
     public String name;
     public Path dataDir;
     public Path queueFile;
-    public String listenHost = "0.0.0.0";
+    public String listenHost = "";
     public int port = DEFAULT_PORT;
     public String externalHost = "";
     public int apiPort = DEFAULT_API_PORT;

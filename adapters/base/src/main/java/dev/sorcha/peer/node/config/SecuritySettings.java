@@ -60,7 +60,7 @@ public record SecuritySettings(
     CA
   }
 
-  /** An open network without a name, unless the data folder belongs to a private one. */
+  /** No choice, so that the data folder and the bootstrap nodes decide. */
   public static final SecuritySettings DEFAULT =
       new SecuritySettings(
           "",
@@ -71,6 +71,20 @@ public record SecuritySettings(
           Optional.empty(),
           Optional.empty(),
           "");
+
+  /** A copy that accepts these peers. */
+  public SecuritySettings withTrust(Trust accepted) {
+    return new SecuritySettings(
+        network,
+        Optional.of(accepted),
+        allowedPeers,
+        certificate,
+        certificatePassword,
+        trustedCas,
+        revocations,
+        caPassphrase,
+        join);
+  }
 
   /** A copy with the passphrase of the authority's key. */
   public SecuritySettings withCaPassphrase(String passphrase) {

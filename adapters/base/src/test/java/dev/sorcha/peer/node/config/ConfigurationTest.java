@@ -41,6 +41,7 @@ final class ConfigurationTest {
     NodeSettings defaults =
         NodeSettings.defaults(configuration.settings().name(), Path.of("./peer-data"));
     assertThat(configuration.settings().address().asksOutside()).isTrue();
+    assertThat(configuration.settings().address().portMapping()).isFalse();
     assertThat(configuration.settings().origins()).isEqualTo(configuration.origins());
     assertThat(
             configuration
@@ -92,7 +93,6 @@ final class ConfigurationTest {
     expected.put("PeerDiscovery.BootstrapNodes", "");
     expected.put("NetworkAddress.StunServers", "");
     expected.put("NetworkAddress.HttpLookupServices", "");
-    expected.put("NetworkAddress.PortMapping", "false");
     assertThat(givenValues(example)).isEqualTo(expected);
     assertThat(example.settings().address().forCore().sources()).isEmpty();
     assertThat(example.settings().bootstrap()).isEmpty();

@@ -33,6 +33,7 @@ public record PeerNetwork(PeerTls tls, PeerPort port, InetAddress host, PeerAddr
   /**
    * Opens the peer port and reports the stage "listen".
    *
+   * @param listenHost the address to bind
    * @param wire the network layer below the node's dials
    * @param savingBytes supplies the size of the bodies that wait for the disk
    * @throws StageException if the address is invalid or cannot be bound
@@ -41,12 +42,13 @@ public record PeerNetwork(PeerTls tls, PeerPort port, InetAddress host, PeerAddr
   public static PeerNetwork open(
       StartContext context,
       NetworkSetup setup,
+      String listenHost,
       Wire wire,
       Chunks chunks,
       LongSupplier savingBytes,
       CoreInbox inbox)
       throws StageException, IOException {
-    NodeSettings settings = context.settings();
+    NodeSettings settings = context.settings().with(it -> it.listenHost = listenHost);
     InetAddress host = resolve(settings.listenHost());
     setup.rules().claimedNames().setOwn(settings.name());
     PeerTls tls = new PeerTls(setup.identity(), setup.rules());

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.peering;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
+import dev.sorcha.peer.node.config.Exposure;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.lifecycle.StageLog;
@@ -40,12 +41,15 @@ public final class StartReport {
   }
 
   /** Reports the stages "address" and "bootstrap". */
-  public void discovery() {
+  public void discovery(Exposure exposure) {
     List<BootstrapNode> bootstrap = setup.bootstrap(settings.bootstrap());
-    log.stage(
-        "address",
-        settings.externalHost().isEmpty() ? "none" : "ok",
-        settings.externalHost().isEmpty() ? describeAddressSources() : settings.externalHost());
+    if (exposure.isConfined()) {
+      log.stage("address", "none", "this machine only; for other machines, " + Exposure.CHOICES);
+    } else if (settings.externalHost().isEmpty()) {
+      log.stage("address", "none", describeAddressSources());
+    } else {
+      log.stage("address", "ok", settings.externalHost());
+    }
     int configured = settings.bootstrap().size();
     if (bootstrap.isEmpty() && setup.network().isPresent()) {
       log.stage("bootstrap", "none", "not needed: the members of the network dial this node");

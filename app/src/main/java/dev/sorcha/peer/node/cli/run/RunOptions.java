@@ -45,7 +45,9 @@ public final class RunOptions {
   @Option(
       names = "--listen-address",
       paramLabel = "IP",
-      description = "Address to listen on for peers (default: 0.0.0.0, all).")
+      description =
+          "Address to listen on for peers (default: all if the node was told whom to accept,"
+              + " otherwise 127.0.0.1).")
   private @Nullable String listenAddress;
 
   @Option(

@@ -28,8 +28,8 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * Reads from the store for the core. Only {@link #storedState} blocks; the other methods return at
- * once and send their results to the store's sink. Thread-safe.
+ * Reads from the store for the core. Only {@link #storedState} and {@link #knownPeers} block; the
+ * other methods return at once and send their results to the store's sink. Thread-safe.
  */
 public final class CoreLoader {
 
@@ -61,6 +61,11 @@ public final class CoreLoader {
     this.sink = sink;
   }
 
+  /** Reads the peers of earlier runs. */
+  public PeersFile.Known knownPeers() throws StoreException {
+    return reader.readBlocking(() -> PeersFile.load(peersFile));
+  }
+
   /**
    * Reads everything that a starting node needs. It must run before the first save.
    *
@@ -70,7 +75,7 @@ public final class CoreLoader {
   public StoredState storedState(LongPredicate isWithheld) throws StoreException {
     Predicate<SegmentEntry> isHeld =
         it -> !isWithheld.test(it.position()) || it.is(LogRecord.OWN) || outbox.has(it.id());
-    PeersFile.Known known = reader.readBlocking(() -> PeersFile.load(peersFile));
+    PeersFile.Known known = knownPeers();
     List<StoredState.OutboxRow> waiting = reader.query(OutboxRows::waiting);
     return new StoredState(
             reader.readBlocking(() -> withAccounts(waiting)),

@@ -44,7 +44,11 @@ public final class PeersFile {
       List<BootstrapNode> pins,
       List<StoredPeer> peers,
       Optional<Long> tableKey,
-      List<Reputation> reputations) {}
+      List<Reputation> reputations) {
+
+    /** The contents of a new file. */
+    public static final Known NOBODY = new Known(List.of(), List.of(), Optional.empty(), List.of());
+  }
 
   private PeersFile() {}
 
@@ -128,7 +132,7 @@ public final class PeersFile {
           "cannot read {}: {}; the node starts without known peers: check the disk",
           file,
           e.getMessage());
-      return new Known(List.of(), List.of(), Optional.empty(), List.of());
+      return Known.NOBODY;
     }
   }
 
