@@ -1,4 +1,4 @@
-# sorcha-peer run --config docs/examples/peer.yaml
+# sorcha-peer run --config docs/examples/peer.yaml --data-dir peer-data
 # Every key and its default: docs/reference/configuration.md
 node-id: alder
 listen-port: 5001

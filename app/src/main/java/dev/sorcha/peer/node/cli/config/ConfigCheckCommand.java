@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.config.Configuration;
 import dev.sorcha.peer.node.health.ConfigWarnings;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -41,11 +42,13 @@ final class ConfigCheckCommand extends Subcommand {
   protected int run() {
     try {
       Configuration configuration = options.configuration(console().environment()).current();
-      List<String> warnings =
+      List<String> warnings = new ArrayList<>();
+      options.unnamedDataFolder(configuration).ifPresent(warnings::add);
+      warnings.addAll(
           ConfigWarnings.of(
               configuration.settings(),
               isRunning(configuration.settings().dataDir()),
-              InstantSource.system());
+              InstantSource.system()));
       print(List.of(), warnings, configuration.ignored());
       return ExitCode.OK;
     } catch (ConfigException wrong) {

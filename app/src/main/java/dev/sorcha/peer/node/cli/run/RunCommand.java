@@ -100,6 +100,11 @@ public final class RunCommand extends Subcommand {
       lines.stage("config", "none", "Enabled is false in " + origin + ": the node does not start");
       return ExitCode.OK;
     }
+    Optional<String> unnamed = options.unnamedDataFolder(configuration);
+    if (unnamed.isPresent()) {
+      lines.stage("config", "FAIL", unnamed.get());
+      return ExitCode.CONFIG;
+    }
     // Logback reads this property with the first logger, which is created below.
     System.setProperty("SORCHA_PEER_LOG_FORMAT", configuration.logFormat());
     Console nonBlocking = console().nonBlocking(RunCommand::reportDropped);

@@ -3,7 +3,11 @@ package dev.sorcha.peer.node.cli.run;
 import dev.sorcha.peer.node.cli.command.NodeOptions;
 import dev.sorcha.peer.node.config.ConfigException;
 import dev.sorcha.peer.node.config.ConfigOptions;
+import dev.sorcha.peer.node.config.Configuration;
 import dev.sorcha.peer.node.config.LiveConfiguration;
+import dev.sorcha.peer.node.facts.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +123,32 @@ public final class RunOptions {
    */
   public LiveConfiguration configuration(Map<String, String> environment) throws ConfigException {
     return new LiveConfiguration(file(), environment, options(environment));
+  }
+
+  /**
+   * Returns why a start must not create its data folder. A relative path starts at the working
+   * directory, so a file from another folder may belong to a node whose data is elsewhere. That
+   * node would start with a new key, without its membership and without its outbox.
+   */
+  public Optional<String> unnamedDataFolder(Configuration configuration) {
+    Path folder = configuration.settings().dataDir();
+    String origin = configuration.origin("DataDir").map(Setting::origin).orElse("default");
+    boolean isNamed =
+        folder.isAbsolute() || !(origin.equals("default") || origin.startsWith(config + ":"));
+    if (config == null || isNamed || Files.exists(folder) || isInWorkingDirectory(config)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s does not exist, and %s is in another folder (name the node's data folder with --data-dir or an absolute DataDir; for a new node, add --data-dir %s)"
+            .formatted(folder.toAbsolutePath().normalize(), config, folder));
+  }
+
+  private static boolean isInWorkingDirectory(Path file) {
+    try {
+      return Files.isSameFile(file.toAbsolutePath().resolveSibling("."), Path.of("."));
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 
   private ConfigOptions options(Map<String, String> environment) {
