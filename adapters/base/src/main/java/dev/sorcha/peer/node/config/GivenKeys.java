@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Reads the texts of all keys from a syntax tree, and collects errors in its names and structure.
@@ -72,7 +73,7 @@ final class GivenKeys {
         continue;
       }
       if (top && shared && Keys.isOnlyWrapped(entry.name())) {
-        foreign.add(DisplayText.text(entry.name()));
+        ignore(entry);
         continue;
       }
       Optional<Key<?>> key = Keys.find(section, entry.name());
@@ -97,12 +98,40 @@ final class GivenKeys {
     } else if (top && isWrapper(entry.name())) {
       nested(Keys.ROOT, entry);
     } else if (top && (shared || Keys.FOREIGN.stream().anyMatch(entry.name()::equalsIgnoreCase))) {
-      foreign.add(DisplayText.text(entry.name()));
+      ignore(entry);
     } else if (Keys.isUnused(entry.name())) {
       unused(entry);
     } else {
       unknown(Keys.ROOT, entry);
     }
+  }
+
+  /**
+   * Ignores what belongs to another program. A section that is named like one of the node's, and
+   * has one of that section's keys, was meant for the node.
+   */
+  private void ignore(ConfigTree.Entry entry) {
+    if (entry.value() instanceof ConfigTree.Section tree) {
+      for (String own : Stream.concat(Keys.SECTIONS.stream(), Stream.of(Keys.WRAPPER)).toList()) {
+        if (Names.resembles(entry.name(), own)
+            && tree.entries().stream().anyMatch(inner -> belongsTo(own, inner.name()))) {
+          problem(
+              entry.line(),
+              "%s: the node would ignore this section (expected: its keys in %s)"
+                  .formatted(
+                      DisplayText.text(entry.name()),
+                      isWrapper(own) ? own : Keys.WRAPPER + "." + own));
+          return;
+        }
+      }
+    }
+    foreign.add(DisplayText.text(entry.name()));
+  }
+
+  private static boolean belongsTo(String section, String name) {
+    return isWrapper(section)
+        ? Keys.find(Keys.ROOT, name).isPresent() || Keys.section(name).isPresent()
+        : Keys.find(section, name).isPresent();
   }
 
   private static boolean isWrapper(String name) {

@@ -18,6 +18,16 @@ final class Names {
     return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
   }
 
+  /**
+   * Whether a name is a known one with at most one typing error in four letters. That is stricter
+   * than a suggestion, so that {@code App} is not taken for {@code Api}.
+   */
+  static boolean resembles(String name, String known) {
+    String given = normal(name);
+    return given.length() <= MAX_CHARACTERS
+        && EditDistance.between(given, normal(known)) <= known.length() / 4;
+  }
+
   /** Returns the nearest candidate with at most two typing errors, or a third of its length. */
   static Optional<String> nearest(String name, Collection<String> candidates) {
     String wanted = normal(name);

@@ -120,7 +120,7 @@ final class ConfigurationTest {
     Configuration configuration =
         load(
             "peer.yaml",
-            "{PeerService: {}, Limits: {RequestsPerMinute: 7}, Retention: {Archive: true}}");
+            "{PeerService: {}, Limits: {RequestsPerMinute: 7}, Retention: {Days: 30}}");
 
     assertThat(givenValues(configuration)).containsOnlyKeys("Limits.RequestsPerMinute");
     assertThat(configuration.ignored()).containsExactly("Retention");
@@ -291,6 +291,35 @@ final class ConfigurationTest {
                 List.of("node-1")));
     assertThat(configuration.settings().toString() + configuration.origins())
         .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Retention  | Archive: true           | PeerService.Retention
+          topics     | Other: 1, max-wait: 1h  | PeerService.Topics
+          Securty    | Trust: ca               | PeerService.Security
+          PeerServce | Security: {Trust: ca}   | PeerService
+          """)
+  void ignoredSectionThatWasMeantForTheNodeIsRefused(String name, String keys, String place)
+      throws Exception {
+    assertThat(problems("peer.yaml", "PeerService: {}\n%s: {%s}".formatted(name, keys)))
+        .containsExactly(
+            "peer.yaml:2: %s: the node would ignore this section (expected: its keys in %s)"
+                .formatted(name, place));
+  }
+
+  @Test
+  void otherProgramsMayHaveKeysLikeTheNodes() throws Exception {
+    Configuration configuration =
+        load(
+            "peer.yaml",
+            "{PeerService: {}, Cache: {Enabled: true, Size: 1}, App: {Tokens: a}, Topic: {Name:"
+                + " b}}");
+
+    assertThat(configuration.ignored()).containsExactly("Cache", "App", "Topic");
   }
 
   @Test
