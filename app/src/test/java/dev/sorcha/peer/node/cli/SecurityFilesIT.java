@@ -53,7 +53,7 @@ final class SecurityFilesIT {
               assertThat(nodes.run("elm", "health", "--output", "json").out())
                   .contains(FINDING, "peers.txt, line 1", "chmod 600 on it"));
       await().atMost(SOON).until(() -> nodes.run("elm", "events").out().contains(FINDING));
-      assertThat(nodes.run("elm", "status", "--token-file", leaked).exitCode()).isZero();
+      assertThat(nodes.run("elm", "status", "--token-file", leaked).exitCode()).isNotZero();
 
       Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
       Files.writeString(allowed, "d".repeat(64));

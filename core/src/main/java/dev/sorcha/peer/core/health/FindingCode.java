@@ -319,8 +319,8 @@ public enum FindingCode {
       "Standalone",
       "No other bootstrap node is configured, and no full node has connected. Submissions stay on"
           + " this node, except that leaves read their topics.",
-      "name a bootstrap node with --bootstrap HOST:PORT, or let another node name this one; nodes on"
-          + " other machines can do that only in a private network or with Security.Trust",
+      "name a bootstrap node with --bootstrap HOST:PORT, or let another node name this one; nodes"
+          + " on other machines can do that only in a private network or with Security.Trust",
       List.of("node.loop-silent", "node.starting")),
   NET_SMALL(
       "net.small-network",
@@ -839,10 +839,11 @@ public enum FindingCode {
       Duration.ZERO,
       "A security file cannot be used",
       "A file of tokens, allowed peers, revocations or certificates has changed, but the node"
-          + " cannot read it. The earlier content stays in force, so a revoked token or peer is"
-          + " still accepted. If the file is the authority's key, nobody can be invited, renewed or"
-          + " removed. If the member list cannot be written, a restart forgets the latest removals"
-          + " until a peer sends them again.",
+          + " cannot use all of it. The valid lines of tokens and allowed peers apply. Otherwise"
+          + " the earlier content stays in force, so a newly revoked certificate is still accepted."
+          + " If the file is the authority's key, nobody can be invited, renewed or removed. If the"
+          + " member list cannot be written, a restart forgets the latest removals until a peer"
+          + " sends them again.",
       "correct that file or its disk; the node tries again every two seconds",
       List.of()),
   ADMIN_EXPOSED(

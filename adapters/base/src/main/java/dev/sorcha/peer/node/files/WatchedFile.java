@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The content of a file, or of several that belong together, which an operator may change while the
- * node runs. If they cannot be read, the last valid content stays in force, and every refresh tries
- * again.
+ * node runs. If they cannot be read, the last valid content stays in force, unless a {@link
+ * Salvage} replaces it, and every refresh tries again.
  */
 public final class WatchedFile<T> {
 
@@ -38,6 +38,15 @@ public final class WatchedFile<T> {
   }
 
   /**
+   * Takes what is safe to use from a file that the reader has refused. A list that admits somebody
+   * needs one, because a mistake in one line must not keep a deleted entry in force. A list that
+   * excludes somebody must have none, because dropping an entry there admits its subject.
+   */
+  public interface Salvage<T> {
+    T read(Path path, T earlier) throws IOException;
+  }
+
+  /**
    * Date and size are not enough, because image builds and Nix give all files the same date.
    *
    * @param attributes date, size and identity, and on Unix the time of the last change of the inode
@@ -48,6 +57,7 @@ public final class WatchedFile<T> {
   private final String subject;
   private final List<Path> paths;
   private final Reader<T> reader;
+  private final Salvage<T> salvage;
   private volatile T content;
   private List<Version> versions;
   private volatile String problem = "";
@@ -69,6 +79,13 @@ public final class WatchedFile<T> {
    *     when it appears
    */
   public WatchedFile(String subject, List<Path> paths, Reader<T> reader) throws IOException {
+    this(subject, paths, reader, (_, earlier) -> earlier);
+  }
+
+  /** Reads files of which a part can be used if a later change has a mistake. */
+  public WatchedFile(String subject, List<Path> paths, Reader<T> reader, Salvage<T> salvage)
+      throws IOException {
+    this.salvage = salvage;
     this.subject = subject;
     this.paths = List.copyOf(paths);
     this.reader = reader;
@@ -134,12 +151,26 @@ public final class WatchedFile<T> {
     } catch (IOException | RuntimeException unreadable) {
       // Parsers of certificates also report malformed input with unchecked exceptions.
       String now = describe(unreadable);
-      if (!now.equals(problem)) {
+      boolean changed = salvage();
+      if (changed || !now.equals(problem)) {
         problem = now;
-        LOG.warn("{}-unchanged file=\"{}\" reason=\"{}\"", subject, paths.getFirst(), now);
+        String event = changed ? "changed" : "unchanged";
+        LOG.warn("{}-{} file=\"{}\" reason=\"{}\"", subject, event, paths.getFirst(), now);
       }
+      return changed;
+    }
+  }
+
+  /** Returns whether the content is new. */
+  private boolean salvage() {
+    T earlier = content;
+    try {
+      content = salvage.read(paths.getFirst(), earlier);
+    } catch (IOException unreadable) {
+      // The reader's failure is the one to report.
       return false;
     }
+    return !earlier.equals(content);
   }
 
   /** Returns a message that names the file. */

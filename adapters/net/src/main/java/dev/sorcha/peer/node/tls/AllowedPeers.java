@@ -6,11 +6,14 @@ import dev.sorcha.peer.node.files.WatchedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The peers that trust mode {@code list} accepts: a text file with one ID a line. Blank lines and
@@ -24,7 +27,9 @@ final class AllowedPeers {
   private final WatchedFile<Set<PeerId>> file;
 
   AllowedPeers(Path path) throws IOException {
-    this.file = new WatchedFile<>(path, AllowedPeers::read);
+    this.file =
+        new WatchedFile<>(
+            "trust", List.of(path), AllowedPeers::read, (changed, _) -> read(changed, _ -> {}));
   }
 
   /** Why the file could not be read again; empty if it is in force. */
@@ -45,6 +50,16 @@ final class AllowedPeers {
   }
 
   private static Set<PeerId> read(Path path) throws IOException {
+    List<String> mistakes = new ArrayList<>();
+    Set<PeerId> peers = read(path, mistakes::add);
+    if (!mistakes.isEmpty()) {
+      throw new IOException(mistakes.getFirst());
+    }
+    return peers;
+  }
+
+  /** Reads the IDs of the valid lines, and reports each other line. */
+  private static Set<PeerId> read(Path path, Consumer<String> mistakes) throws IOException {
     if (Files.size(path) > MAX_BYTES) {
       throw new IOException(path + ": " + Files.size(path) + " bytes (expected: <= 10 MiB)");
     }
@@ -62,9 +77,13 @@ final class AllowedPeers {
         try {
           peers.add(new PeerId(id));
         } catch (IllegalArgumentException wrong) {
-          throw new IOException(
-              path + ", line " + number + ": '" + text + "' (expected: a peer ID of 64 hex digits)",
-              wrong);
+          mistakes.accept(
+              path
+                  + ", line "
+                  + number
+                  + ": '"
+                  + text
+                  + "' (expected: a peer ID of 64 hex digits)");
         }
       }
     }

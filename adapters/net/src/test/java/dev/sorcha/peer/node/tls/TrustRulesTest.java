@@ -24,6 +24,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.time.Instant;
@@ -126,6 +127,33 @@ final class TrustRulesTest {
 
     assertThat(verdict(trusting(), laptop)).isEqualTo("stranger");
     assertThat(verdict(trusting(), issuing)).isEqualTo("not-listed");
+  }
+
+  @Test
+  void mistakeInAnAllowListKeepsNoDeletedPeer() throws Exception {
+    mode = Mode.LIST;
+    allowed = Optional.of(Files.writeString(folder.resolve("peers"), id(laptop).hex()));
+    TrustRules rules = trusting();
+    assertThat(verdict(rules, laptop)).isEqualTo("stranger");
+
+    Files.writeString(allowed.get(), "no ID\n" + id(issuing).hex());
+
+    assertThat(rules.refresh()).containsExactly(id(laptop));
+    assertThat(rules.listedKeys()).containsExactly(id(issuing));
+    assertThat(rules.fileProblems()).singleElement().asString().contains("line 1");
+  }
+
+  @Test
+  void damagedRevocationListAdmitsNobody() throws Exception {
+    publish(root.revoke(), issuing.revoke(laptop));
+    TrustRules rules = trusting(root);
+
+    publish(root.revoke());
+    Files.writeString(lists.orElseThrow(), "-----BEGIN X509 CRL-----\n", StandardOpenOption.APPEND);
+    rules.refresh();
+
+    assertThat(rules.fileProblems()).hasSize(1);
+    assertThat(verdict(rules, laptop, issuing)).isEqualTo("revoked");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -48,6 +49,16 @@ public final class TokenFile {
    * @throws IOException with file and line of a mistake, never with a token
    */
   public static List<Grant> read(Path file) throws IOException {
+    List<String> mistakes = new ArrayList<>();
+    List<Grant> grants = read(file, mistakes::add);
+    if (!mistakes.isEmpty()) {
+      throw new IOException(mistakes.getFirst());
+    }
+    return grants;
+  }
+
+  /** Reads the tokens of the valid lines, and reports each other line. */
+  static List<Grant> read(Path file, Consumer<String> mistakes) throws IOException {
     List<Grant> grants = new ArrayList<>();
     int number = 0;
     for (String line : lines(file)) {
@@ -57,7 +68,7 @@ public final class TokenFile {
         try {
           grants.add(parse(text, grants));
         } catch (IllegalArgumentException wrong) {
-          throw new IOException(file + ", line " + number + ": " + wrong.getMessage(), wrong);
+          mistakes.accept(file + ", line " + number + ": " + wrong.getMessage());
         }
       }
     }

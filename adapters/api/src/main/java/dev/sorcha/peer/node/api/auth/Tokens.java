@@ -54,12 +54,29 @@ public final class Tokens {
         "tokens",
         List.of(file),
         path -> {
-          // The modes of a mounted secret are those of the cluster.
-          if (Files.exists(path) && Files.getOwner(path).equals(Files.getOwner(dataDir))) {
-            PrivateFile.require("api tokens", path);
-          }
+          requirePrivate(dataDir, path);
           return TokenFile.read(path);
-        });
+        },
+        (path, earlier) -> salvage(dataDir, path, earlier));
+  }
+
+  private static void requirePrivate(Path dataDir, Path file) throws IOException {
+    // The modes of a mounted secret are those of the cluster.
+    if (Files.exists(file) && Files.getOwner(file).equals(Files.getOwner(dataDir))) {
+      PrivateFile.require("api tokens", file);
+    }
+  }
+
+  /** Returns the valid lines. A file that is open to others can revoke tokens, but adds none. */
+  private static List<Grant> salvage(Path dataDir, Path file, List<Grant> earlier)
+      throws IOException {
+    List<Grant> valid = TokenFile.read(file, _ -> {});
+    try {
+      requirePrivate(dataDir, file);
+      return valid;
+    } catch (IOException shared) {
+      return earlier.stream().filter(valid::contains).toList();
+    }
   }
 
   /** The grant of {@code api.token}. */

@@ -101,6 +101,36 @@ final class TokensTest {
   }
 
   @Test
+  void mistakeInAnotherLineKeepsNoDeletedToken() throws IOException {
+    write(file(), "billing read " + SECRET);
+    Tokens tokens = load();
+
+    write(file(), "till raed " + "t".repeat(32) + "\nshop read " + "s".repeat(32));
+
+    assertThat(tokens.refresh()).isTrue();
+    assertThat(tokens.authenticate("Bearer " + SECRET)).isEmpty();
+    assertThat(tokens.authenticate("Bearer " + "t".repeat(32))).isEmpty();
+    assertThat(tokens.authenticate("Bearer " + "s".repeat(32))).isPresent();
+    assertThat(tokens.refresh()).isFalse();
+    assertThat(tokens.problems()).singleElement().asString().contains("line 1");
+  }
+
+  @Test
+  void fileThatOthersCanReadRevokesTokensButAddsNone() throws IOException {
+    String kept = "shop read " + "s".repeat(32) + "\n";
+    write(file(), kept + "billing read " + SECRET);
+    Tokens tokens = load();
+
+    write(file(), kept + "till read " + "t".repeat(32));
+    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r--r--"));
+
+    assertThat(tokens.refresh()).isTrue();
+    assertThat(tokens.authenticate("Bearer " + SECRET)).isEmpty();
+    assertThat(tokens.authenticate("Bearer " + "t".repeat(32))).isEmpty();
+    assertThat(tokens.authenticate("Bearer " + "s".repeat(32))).isPresent();
+  }
+
+  @Test
   void configuredFileAddsToThatOfTheFolder(@TempDir Path secret) throws IOException {
     Path mounted = secret.resolve("tokens");
     write(file(), "billing read " + SECRET);
