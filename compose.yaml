@@ -32,6 +32,8 @@ x-settings: &settings
   # Applications in other containers reach the APIs, with TLS and a token.
   PeerService__ApiAddress: 0.0.0.0
   PeerService__ApiGrpcAddress: 0.0.0.0
+  # Prometheus needs no token, so any container in this network can read the metrics.
+  PeerService__TelemetryAddress: 0.0.0.0
 
 services:
   # Creates the network's key at the first start, and ends.

@@ -169,6 +169,20 @@ launch() {
     run)
       kind=run cache=node
       choose_runtime "$@"
+      # Every user can read a process's arguments, but only its own user can read its environment.
+      remaining=$#
+      while [ "$remaining" -gt 0 ]; do
+        argument=$1 remaining=$((remaining - 1))
+        shift
+        if [ "$argument" = --join ] && [ "$remaining" -gt 0 ]; then
+          argument=--join=$1 remaining=$((remaining - 1))
+          shift
+        fi
+        case $argument in
+          --join=*) export SORCHA_PEER_JOIN="${argument#*=}" ;;
+          *) set -- "$@" "$argument" ;;
+        esac
+      done
       find_memory_limit
       [ -n "$limit" ] || find_small_machine
       [ -z "$limit" ] || heap=-Xmx$((limit / 2))m

@@ -9,6 +9,8 @@ const HEAD = `# Three nodes in a Kubernetes cluster. They form a private network
 # Rendered from deploy/helm/sorcha-peer by 'deploy/helm/check --update'. Change the chart, not this file.
 `;
 
+const MONITORING = { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "monitoring" } } };
+
 // Each option that adds or changes an object.
 const EVERYTHING = {
   replicas: 5,
@@ -18,6 +20,7 @@ const EVERYTHING = {
   api: { certificateSecret: "api-certificate", tokensSecret: "api-tokens" },
   storage: { size: "10Gi", className: "fast" },
   metrics: { serviceMonitor: { enabled: true, labels: { release: "prometheus" } } },
+  networkPolicy: { monitoringFrom: [MONITORING] },
   privateNetwork: { name: "pine" },
   externalService: { type: "LoadBalancer", annotations: { "example.org/pool": "public" } },
   extraVolumes: [{ name: "lists", configMap: { name: "lists" } }],
@@ -165,6 +168,17 @@ const BEHAVIOUR = {
     for (const values of [OPEN, PRIVATE])
       assert.deepEqual(installation({ ...values, networkPolicy: { peersFrom: [office] } }).peerSources(), [OWN_PODS, office]);
   },
+  "only monitoring reaches the telemetry port"() {
+    const sources = (values) =>
+      installation(values)
+        .ofKind("NetworkPolicy")
+        .flatMap(({ spec }) => spec.ingress)
+        .filter((rule) => rule.ports.some(({ port }) => port === "telemetry"))
+        .flatMap((rule) => rule.from ?? ["everybody"]);
+    assert.deepEqual(sources({}), []);
+    assert.deepEqual(sources({ networkPolicy: { monitoringFrom: [MONITORING] } }), [MONITORING]);
+    assert.throws(() => render(program, { metrics: { serviceMonitor: { enabled: true } } }), /networkPolicy.monitoringFrom/);
+  },
   "the APIs accept every name of the services and the pod, and the configured ones"() {
     const { env } = installation({ clusterDomain: "k8s.example", config: { api: { "host-names": ["${POD_NAME}.example"] } } });
     const names = (text) => text.replaceAll("$(POD_NAME)", "pod").replaceAll("$(POD_NAMESPACE)", "ns").split(",");
@@ -226,7 +240,7 @@ const BEHAVIOUR = {
     refused({ privateNetwork: { name: "Acme Ltd" } }, /privateNetwork.name/);
   },
   "an upgrade with --reuse-values works without the newer defaults"() {
-    const missing = { privateNetwork: null, externalService: null, clusterDomain: null, networkPolicy: { peersFrom: null } };
+    const missing = { privateNetwork: null, externalService: null, clusterDomain: null, networkPolicy: { peersFrom: null, monitoringFrom: null } };
     assert.equal(render(program, { ...missing, extraVolumes: null, extraVolumeMounts: null }), render(program, {}));
   },
 };

@@ -25,9 +25,6 @@ spec:
               app.kubernetes.io/instance: sorcha-peer
       ports:
         - port: peers
-    # Metrics and probes hold no secrets.
-    - ports:
-        - port: telemetry
     # The APIs are closed to all other pods.
     - from:
         - podSelector:
@@ -263,6 +260,8 @@ spec:
             - name: PeerService__ApiAddress
               value: 0.0.0.0
             - name: PeerService__ApiGrpcAddress
+              value: 0.0.0.0
+            - name: PeerService__TelemetryAddress
               value: 0.0.0.0
             - name: PeerService__Security__AuthorityCertificate
               value: "/etc/sorcha-peer-network/ca.crt"

@@ -26,7 +26,7 @@ build_image() {
 {"architecture": "amd64", "os": "linux", "created": "$date",
  "config": {
   "User": "10001:10001",
-  "Env": ["PATH=/usr/bin:/bin", "LC_ALL=C.UTF-8", "SORCHA_PEER_DATA_DIR=/data", "PeerService__TelemetryAddress=0.0.0.0"],
+  "Env": ["PATH=/usr/bin:/bin", "LC_ALL=C.UTF-8", "SORCHA_PEER_DATA_DIR=/data"],
   "Entrypoint": ["sorcha-peer"], "Cmd": ["run"], "WorkingDir": "/data", "Volumes": {"/data": {}},
   "ExposedPorts": {"5001/tcp": {}, "5002/tcp": {}, "5003/tcp": {}, "5004/tcp": {}},
   "Healthcheck": {"Test": ["CMD", "/usr/lib/sorcha-peer/healthy"],

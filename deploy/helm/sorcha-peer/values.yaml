@@ -55,6 +55,9 @@ networkPolicy:
   # Who reaches the peer port besides the nodes' own pods, such as [{ipBlock: {cidr: 192.0.2.0/24}}].
   # If this is empty, nobody else reaches an open network, and everybody reaches a private one.
   peersFrom: []
+  # Who reaches the metrics, which need no token, such as
+  # [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}].
+  monitoringFrom: []
 
 # Transactions take up to 1 GiB, the files around them half as much.
 storage:
@@ -80,7 +83,7 @@ runAsUser: 10001
 drainSeconds: 30
 
 metrics:
-  # Needs the Prometheus operator.
+  # Needs the Prometheus operator, and networkPolicy.monitoringFrom.
   serviceMonitor:
     enabled: false
     interval: 15s

@@ -21,9 +21,15 @@ spec:
         {{- end }}
       ports:
         - port: peers
-    # Metrics and probes hold no secrets.
-    - ports:
+    {{- if .Values.networkPolicy.monitoringFrom }}
+    # Metrics need no token, and name subscribers. No policy applies to the kubelet's probes.
+    - from:
+        {{- toYaml .Values.networkPolicy.monitoringFrom | nindent 8 }}
+      ports:
         - port: telemetry
+    {{- else if .Values.metrics.serviceMonitor.enabled }}
+      {{- fail "networkPolicy.monitoringFrom is empty, so Prometheus cannot reach the metrics (expected: its pods, such as [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}])" }}
+    {{- end }}
     # The APIs are closed to all other pods.
     - from:
         - podSelector:

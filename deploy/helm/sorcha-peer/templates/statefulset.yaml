@@ -88,6 +88,8 @@ spec:
               value: 0.0.0.0
             - name: PeerService__ApiGrpcAddress
               value: 0.0.0.0
+            - name: PeerService__TelemetryAddress
+              value: 0.0.0.0
             {{- range $variable, $value := $membership.env }}
             - name: {{ $variable }}
               value: {{ $value | quote }}

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.sinks;
 
+import dev.sorcha.peer.client.internal.GroupFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ record OutputFile(Path path, FileChannel channel, @Nullable Object key) implemen
   /** Opens or creates the file, and makes its name durable. */
   static OutputFile open(Path path) throws IOException {
     FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        GroupFile.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     try (FileChannel names = FileChannel.open(path.toAbsolutePath().getParent())) {
       Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
       names.force(true);

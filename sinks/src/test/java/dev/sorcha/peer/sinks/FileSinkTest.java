@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -59,6 +60,16 @@ final class FileSinkTest {
     for (File each : Objects.requireNonNull(folder.toFile().listFiles())) {
       assertThat(each.delete()).isTrue();
     }
+  }
+
+  @Test
+  void otherUsersCannotReadTheFiles() throws Exception {
+    try (Sink sink = open(Optional.empty())) {
+      write(sink, 1);
+    }
+
+    assertThat(Files.getPosixFilePermissions(file(1)))
+        .doesNotContain(PosixFilePermission.OTHERS_READ);
   }
 
   @Test

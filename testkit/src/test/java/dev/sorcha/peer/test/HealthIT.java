@@ -53,7 +53,8 @@ final class HealthIT {
           .contains("critical bootstrap.failing: the only bootstrap node does not answer");
       URL ready = birch.peer().telemetry().orElseThrow().resolve("/readyz").toURL();
       assertThat(new String(ready.openStream().readAllBytes(), UTF_8))
-          .contains("\"status\":\"ready\"", "bootstrap.failing", "check the addresses");
+          .contains("\"status\":\"ready\"", "bootstrap.failing")
+          .doesNotContain("127.0.0.1");
 
       network.restart(0);
       // Otherwise the node would dial it only after a long pause.
@@ -81,7 +82,9 @@ final class HealthIT {
       await()
           .atMost(TestNode.TIMEOUT)
           .untilAsserted(() ->
-              assertThat(readiness(alone)).startsWith("503").contains("1 of 1 transactions wait"));
+              assertThat(readiness(alone))
+                  .startsWith("503")
+                  .contains(FindingCode.QUEUE_NEARLY_FULL.word()));
 
       network.join();
       await().atMost(TestNode.TIMEOUT).until(() -> readiness(alone).startsWith("200"));

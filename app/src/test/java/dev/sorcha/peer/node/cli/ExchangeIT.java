@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -269,6 +270,10 @@ final class ExchangeIT {
     submit(harbour, "one", 0, 10);
     succeeds("island", "sketch", file("sketch"));
     succeeds("harbour", "bundle", "--for", file("sketch"), file("bundle"));
+    assertThat(Files.getPosixFilePermissions(Path.of(file("sketch"))))
+        .doesNotContain(PosixFilePermission.OTHERS_READ);
+    assertThat(Files.getPosixFilePermissions(Path.of(file("bundle"))))
+        .doesNotContain(PosixFilePermission.OTHERS_READ);
 
     assertThat(nodes.run("island", "import", file("sketch")).err()).contains("is a sketch");
     assertThat(nodes.run("harbour", "bundle", "--for", file("bundle"), file("sketch")).err())

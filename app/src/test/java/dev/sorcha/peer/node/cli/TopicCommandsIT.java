@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -101,7 +102,7 @@ final class TopicCommandsIT {
   }
 
   @Test
-  void deadlinesArePublishedAndShownAndARepeatAddsNoMessage() {
+  void deadlinesArePublishedAndShownAndARepeatAddsNoMessage() throws Exception {
     String past = "publish valve open --key a --wait custody --expires 2001-01-01T00:00Z";
     assertThat(run((past + " --timeout 1").split(" ")).err()).contains("has passed");
     assertThat(ok(past.replace("--wait custody ", "")).out()).endsWith("already\n");
@@ -123,6 +124,7 @@ final class TopicCommandsIT {
     assertThat(ok("list --topic valve").out()).contains("(expired 2001-");
     Path file = root.resolve("envelope");
     run("topics", "save", second.path("envelope").asString(), file.toString());
+    assertThat(Files.getPosixFilePermissions(file)).doesNotContain(PosixFilePermission.OTHERS_READ);
     assertThat(
             json(run("topics", "verify", file.toString(), "-o", "json"))
                 .at("/messages/0/expiresAt"))

@@ -9,6 +9,7 @@ import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +93,18 @@ final class RuntimeChoiceTest {
   void configurationInAPipeIsLeftForTheNode() throws Exception {
     assertThat(launch("echo unread | { (run --config /dev/stdin); cat; }").output())
         .contains("unread");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--join acme:secret", "--join=acme:secret"})
+  void invitationMovesFromTheArgumentsToTheEnvironment(String option) throws Exception {
+    Path java =
+        Files.writeString(
+            home.resolve("java"), "#!/bin/sh\nprintf '<%s>' \"$@\" \"$SORCHA_PEER_JOIN\"\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+
+    assertThat(launch("launch ./java jvm none run --name 'a b' " + option + " --port 0").output())
+        .endsWith(".Main><run><--name><a b><--port><0><acme:secret>");
   }
 
   @Test

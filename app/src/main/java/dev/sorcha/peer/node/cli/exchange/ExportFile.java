@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.exchange;
 
+import dev.sorcha.peer.client.internal.GroupFile;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -302,7 +303,7 @@ final class ExportFile {
         file =
             path == null
                 ? null
-                : FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                : GroupFile.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (file != null) {
           file.truncate(begun.map(Begun::end).orElse(0L));
           file.position(file.size());

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.exchange;
 
+import dev.sorcha.peer.client.internal.GroupFile;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -118,7 +119,7 @@ public final class SketchCommand extends NodeCommand {
       return;
     }
     try (FileChannel out =
-        FileChannel.open(
+        GroupFile.open(
             Path.of(file),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,

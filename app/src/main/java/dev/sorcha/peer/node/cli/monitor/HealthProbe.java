@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.cli.monitor;
 
-import dev.sorcha.peer.node.api.model.FindingJson;
 import dev.sorcha.peer.node.api.model.HealthJson;
 import dev.sorcha.peer.node.api.model.ProbeJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
@@ -97,9 +96,9 @@ record HealthProbe(String word, boolean alive) {
   }
 
   /** Returns the verdict that follows from these findings. */
-  private static String word(List<FindingJson> findings) {
+  private static String word(List<ProbeJson.Found> findings) {
     String word = "healthy";
-    for (FindingJson finding : findings) {
+    for (ProbeJson.Found finding : findings) {
       switch (finding.severity()) {
         case "critical" -> {
           return "unhealthy";

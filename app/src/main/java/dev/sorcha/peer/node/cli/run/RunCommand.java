@@ -55,6 +55,9 @@ import picocli.CommandLine.TypeConversionException;
     })
 public final class RunCommand extends Subcommand {
 
+  /** The launcher moves the value of {@code --join} here, out of the list of processes. */
+  private static final String JOIN_VARIABLE = "SORCHA_PEER_JOIN";
+
   @Mixin private RunOptions options = new RunOptions();
 
   @Option(
@@ -175,11 +178,12 @@ public final class RunCommand extends Subcommand {
     // No file may contain the passphrase of the authority's key.
     String passphrase = console().environment().getOrDefault(Networks.PASSPHRASE, "");
     JoinSettings configured = settings.security().join();
+    String invitation = join == null ? console().environment().get(JOIN_VARIABLE) : join;
     SecuritySettings security =
         settings
             .security()
             .withCaPassphrase(passphrase)
-            .withJoin(join == null ? configured : configured.withInvitation(join));
+            .withJoin(invitation == null ? configured : configured.withInvitation(invitation));
     PeerNode node = PeerNode.start(settings.with(changes -> changes.security = security), lines);
     node.reloadsFrom(live);
     return node;

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.topics;
 
+import dev.sorcha.peer.client.internal.GroupFile;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -15,8 +16,9 @@ import dev.sorcha.peer.node.cli.terminal.StandardStreams;
 import dev.sorcha.peer.node.cli.transactions.TransactionLookup;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
@@ -62,8 +64,13 @@ final class TopicsSaveCommand extends NodeCommand {
       console().out().write(bytes, 0, bytes.length);
       return ExitCode.OK;
     }
-    try {
-      Files.write(file, bytes, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+    try (FileChannel out =
+        GroupFile.open(
+            file,
+            StandardOpenOption.CREATE_NEW,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.SYNC)) {
+      Channels.newOutputStream(out).write(bytes);
     } catch (FileAlreadyExistsException exists) {
       throw new CommandFailed(ExitCode.USAGE, file + ": it exists (expected: a new file)");
     } catch (IOException unwritable) {

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.transactions;
 
+import dev.sorcha.peer.client.internal.GroupFile;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
@@ -23,7 +24,7 @@ record SavedBodies(Path folder) {
       Files.createDirectories(folder);
       Path unfinished = folder.resolve(id.hex() + ".part");
       try (FileChannel file =
-          FileChannel.open(
+          GroupFile.open(
               unfinished,
               StandardOpenOption.CREATE,
               StandardOpenOption.TRUNCATE_EXISTING,

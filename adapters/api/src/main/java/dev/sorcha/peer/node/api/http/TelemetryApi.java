@@ -1,13 +1,10 @@
 package dev.sorcha.peer.node.api.http;
 
-import dev.sorcha.peer.core.health.Finding;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.MachineRules;
-import dev.sorcha.peer.core.health.Shown;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.listener.Binding;
-import dev.sorcha.peer.node.api.model.FindingJson;
 import dev.sorcha.peer.node.api.model.ProbeJson;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
@@ -24,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves metrics and probes on their own port. They need no token: scrapers have none, and the data
- * is not secret.
+ * Serves metrics and probes on their own port. They need no token, because scrapers have none.
+ * Metrics name subscribers, so the port listens on loopback unless the operator opens it.
  *
  * <p>{@code /livez} fails only for problems that a restart solves. {@code /readyz} succeeds if the
  * node accepts submissions, even without peers: otherwise nodes that wait for each other would
@@ -96,22 +93,11 @@ public final class TelemetryApi implements AutoCloseable {
                 storage(health),
                 peers(ctx, health)));
     if (Parameter.flag(ctx, "topics")) {
-      checks.add(ProbeJson.Check.of("topics", health.topicsUnready().map(TelemetryApi::redact)));
+      checks.add(ProbeJson.Check.of("topics", health.topicsUnready()));
     }
-    List<FindingJson> findings =
-        health.verdict().roots().stream()
-            .map(it -> new Shown(redact(it.finding()), it.severity(), it.since(), it.under()))
-            .map(FindingJson::of)
-            .toList();
+    List<ProbeJson.Found> findings =
+        health.verdict().roots().stream().map(ProbeJson.Found::of).toList();
     answer(ctx, "ready", "not ready", checks, findings);
-  }
-
-  /** Only a caller with a token may learn the names of topics and of their origins. */
-  private static Finding redact(Finding finding) {
-    FindingCode code = finding.code();
-    return code.word().startsWith("topics.")
-        ? new Finding(code, code.title(), code.remedy())
-        : finding;
   }
 
   private static ProbeJson.Check loop(HealthProbes health) {
@@ -126,17 +112,10 @@ public final class TelemetryApi implements AutoCloseable {
     int required = required(ctx.queryParam("minPeers"));
     int current = health.reachablePeers();
     if (current >= required) {
-      return new ProbeJson.Check("peers", true, required, current, null, null, null);
+      return new ProbeJson.Check("peers", true, required, current, null);
     }
     FindingCode code = current == 0 ? FindingCode.NET_OFFLINE : FindingCode.NET_DEGRADED;
-    return new ProbeJson.Check(
-        "peers",
-        false,
-        required,
-        current,
-        code.word(),
-        current + " peers are reachable; this probe requires " + required,
-        code.remedy());
+    return new ProbeJson.Check("peers", false, required, current, code.word());
   }
 
   /** Parses the minimum, which is at most the size of a peer table. */
@@ -168,7 +147,7 @@ public final class TelemetryApi implements AutoCloseable {
       String good,
       String bad,
       List<ProbeJson.Check> checks,
-      List<FindingJson> findings) {
+      List<ProbeJson.Found> findings) {
     boolean ok = checks.stream().allMatch(ProbeJson.Check::ok);
     HttpListener.json(ctx, ok ? 200 : 503, new ProbeJson.Probed(ok ? good : bad, checks, findings));
   }

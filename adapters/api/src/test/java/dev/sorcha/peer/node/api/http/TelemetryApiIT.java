@@ -101,7 +101,7 @@ final class TelemetryApiIT {
 
     assertThat(get("/livez"))
         .startsWith("HTTP/1.1 503 ")
-        .contains("\"status\":\"dead\"", "node.loop-silent", "11 s ago", "remedy");
+        .contains("\"status\":\"dead\"", "node.loop-silent");
     assertThat(get("/readyz")).startsWith("HTTP/1.1 503 ");
   }
 
@@ -119,7 +119,7 @@ final class TelemetryApiIT {
     assertThat(get("/livez")).startsWith("HTTP/1.1 200 ");
     assertThat(get("/readyz"))
         .startsWith("HTTP/1.1 503 ")
-        .contains("\"status\":\"not ready\"", "node.draining", "submit at another node");
+        .contains("\"status\":\"not ready\"", "node.draining");
   }
 
   /** Otherwise two nodes that wait for each other would never start. */
@@ -128,16 +128,16 @@ final class TelemetryApiIT {
     assertThat(get("/readyz")).startsWith("HTTP/1.1 200 ");
     assertThat(get("/readyz?minPeers=2"))
         .startsWith("HTTP/1.1 503 ")
-        .contains("net.offline", "0 peers are reachable; this probe requires 2");
+        .contains("net.offline", "\"required\":2,\"current\":0");
     health.peers = 2;
     assertThat(get("/readyz?minPeers=2")).startsWith("HTTP/1.1 200 ");
     assertThat(get("/readyz?minPeers=-1")).startsWith("HTTP/1.1 400 ").contains("BAD_PARAMETER");
   }
 
   @Test
-  void readinessNamesNoTopicOrOrigin() throws IOException {
-    Finding stall =
-        new Finding(FindingCode.MESSAGES_STALLED, "site-7 in payroll", "release payroll");
+  void probesReturnOnlyCodes() throws IOException {
+    Finding stall = new Finding(FindingCode.DEAD_LETTERS, "site-7 in payroll", "retry payroll");
+    health.refusing = Optional.of(new Finding(FindingCode.NET_OFFLINE, "site-7 is away", "call"));
     health.verdict =
         new HealthVerdict(
             List.of(new Shown(stall, Severity.WARNING, Instant.EPOCH, Optional.empty())));
@@ -145,7 +145,8 @@ final class TelemetryApiIT {
         Optional.of(new Finding(FindingCode.TOPIC_INDEX_FAILING, "cannot index payroll", "wait"));
 
     assertThat(get("/readyz?topics=true"))
-        .contains("topics.stalled", FindingCode.TOPIC_INDEX_FAILING.word())
+        .contains("{\"code\":\"dead-letters.present\",\"severity\":\"warning\"}")
+        .contains("net.offline", FindingCode.TOPIC_INDEX_FAILING.word())
         .doesNotContain("payroll", "site-7");
   }
 
@@ -156,9 +157,7 @@ final class TelemetryApiIT {
         new HealthVerdict(
             List.of(new Shown(dead, Severity.WARNING, Instant.EPOCH, Optional.empty())));
 
-    assertThat(get("/readyz"))
-        .startsWith("HTTP/1.1 200 ")
-        .contains("dead-letters.present", "3 submissions <b>", "look at them");
+    assertThat(get("/readyz")).startsWith("HTTP/1.1 200 ").contains("dead-letters.present");
     assertThat(get("/livez")).doesNotContain("findings");
     assertThat(get("/startupz")).startsWith("HTTP/1.1 200 ").contains("\"started\"");
   }
