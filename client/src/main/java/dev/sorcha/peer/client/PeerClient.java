@@ -371,8 +371,8 @@ public final class PeerClient implements Peer {
     }
 
     /**
-     * Sets the token. {@code sorcha-peer token add NAME} makes one for an application. Surrounding
-     * white space is ignored.
+     * Sets the token. {@code sorcha-peer token add} makes one for an application. Surrounding white
+     * space is ignored.
      */
     public Builder token(String text) {
       this.token = Access.requireToken(text);

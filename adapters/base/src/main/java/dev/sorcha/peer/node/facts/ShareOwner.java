@@ -7,6 +7,6 @@ package dev.sorcha.peer.node.facts;
  * @param isOperator whether it may use the operators' reserve
  */
 public record ShareOwner(String name, boolean isOperator) {
-  /** The application that embeds the node. It has no token. */
-  public static final ShareOwner EMBEDDED = new ShareOwner("", false);
+  /** The application that embeds the node. It has no token, and no token can have its name. */
+  public static final ShareOwner EMBEDDED = new ShareOwner("(embedded)", false);
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParentCommand;
     footer = {
       "read: transactions, deliveries and the node's state. submit: transactions and verdicts.",
       "operate: everything. publish:orders and read:stock.*: only the messages of these topics.",
-      "subscriber:billing and subscriber:till-*: the token can use no other subscribers."
+      "subscriber:billing and subscriber:till-*: only these subscribers, whoever created them."
     })
 final class TokenAddCommand extends Subcommand {
 
@@ -35,10 +35,9 @@ final class TokenAddCommand extends Subcommand {
   @Option(
       names = "--rights",
       paramLabel = "RIGHTS",
-      description =
-          "One or more of read,submit,operate,publish:TOPIC,read:TOPIC,subscriber:NAME (default:"
-              + " read,submit).")
-  private String rights = "read,submit";
+      required = true,
+      description = "One or more of read,submit,operate,publish:TOPIC,read:TOPIC,subscriber:NAME.")
+  private String rights = "";
 
   @Mixin private TextOutput output = new TextOutput();
 

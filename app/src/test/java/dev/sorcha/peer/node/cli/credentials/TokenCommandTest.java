@@ -61,8 +61,17 @@ final class TokenCommandTest {
   }
 
   @Test
+  void tokenGetsNoRightsByDefault() {
+    CommandRun refused = run("add", "website");
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(refused.err()).contains("--rights");
+    assertThat(folder.resolve("api.tokens")).doesNotExist();
+  }
+
+  @Test
   void removedTokenIsGone() {
-    run("add", "billing");
+    run("add", "billing", "--rights", "read");
 
     assertThat(run("rm", "billing").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(run("rm", "billing").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
@@ -71,11 +80,11 @@ final class TokenCommandTest {
 
   @Test
   void commandsAtTheSameTimeKeepEachOthersChanges() throws Exception {
-    run("add", "former");
+    run("add", "former", "--rights", "read");
     List<Callable<CommandRun>> commands = new ArrayList<>();
     commands.add(() -> run("rm", "former"));
     for (String name : List.of("a", "a", "b", "c", "d", "e")) {
-      commands.add(() -> run("add", name));
+      commands.add(() -> run("add", name, "--rights", "read"));
     }
 
     try (var threads = Executors.newCachedThreadPool()) {
@@ -89,12 +98,12 @@ final class TokenCommandTest {
 
   @Test
   void mistakesChangeNothing() {
-    run("add", "billing");
+    run("add", "billing", "--rights", "read");
     String before = run("list").out();
 
-    assertThat(run("add", "billing").err())
+    assertThat(run("add", "billing", "--rights", "read").err())
         .contains("billing has a token", "'sorcha-peer token rm billing --data-dir " + folder);
-    assertThat(run("add", "Billing").err()).contains("expected: 1 to 64");
+    assertThat(run("add", "Billing", "--rights", "read").err()).contains("expected: 1 to 64");
     assertThat(run("add", "grafana", "--rights", "write").err())
         .contains(
             "--rights (expected: one or more of"

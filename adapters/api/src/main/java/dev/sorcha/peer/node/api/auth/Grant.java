@@ -141,10 +141,29 @@ public record Grant(
     }
   }
 
-  /**
-   * The same for using a subscriber and reading what it reads. The error names none of its topics.
-   */
+  /** The same for using a subscriber and reading what it reads. */
   public void requireRead(StoredSubscribers subscribers, String subscriber) {
+    requireView(subscribers, subscriber);
+    requireUse(subscribers, subscriber);
+  }
+
+  /**
+   * The same for opening or changing a subscriber. It belongs to the name of the token that created
+   * it, and only operators and the tokens that are bound to it may use it too.
+   */
+  public void requireUse(StoredSubscribers subscribers, String subscriber) {
+    requireSubscriber(subscriber);
+    if (bindings.isEmpty()
+        && !has(Right.OPERATE)
+        && subscribers.ownerOf(subscriber).filter(owner -> !owner.equals(name)).isPresent()) {
+      throw refusal(
+          "needs the right '%s%s', because that subscriber belongs to another application"
+              .formatted(SubscriberBinding.PREFIX, subscriber));
+    }
+  }
+
+  /** The same for looking at what a subscriber has read. The error names none of its topics. */
+  public void requireView(StoredSubscribers subscribers, String subscriber) {
     requireSubscriber(subscriber);
     if (!has(Right.READ) && !subscribers.find(subscriber).map(this::mayReadTopicsOf).orElse(true)) {
       throw refusal("lacks the right to read what the subscriber '" + subscriber + "' reads");

@@ -17,6 +17,7 @@ import dev.sorcha.peer.node.api.service.reading.GapWatch;
 import dev.sorcha.peer.node.api.service.reading.MessageReader;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
+import dev.sorcha.peer.node.api.service.subscribers.StoredSubscribers;
 import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.wire.node.v1.GetResponse;
 import dev.sorcha.peer.wire.node.v1.Sharing;
@@ -38,6 +39,7 @@ final class GrpcDeliveries {
 
   private final DeliveryReader reader;
   private final Subscriptions subscriptions;
+  private final StoredSubscribers subscribers;
   private final MessageReader topics;
   private final OpenStreams streams;
   private final DeliveredMessages messages;
@@ -45,6 +47,7 @@ final class GrpcDeliveries {
   GrpcDeliveries(Services services, OpenStreams streams, DeliveredMessages messages) {
     this.reader = services.reader();
     this.subscriptions = services.subscriptions();
+    this.subscribers = services.subscribers();
     this.topics = services.messages();
     this.streams = streams;
     this.messages = messages;
@@ -140,7 +143,7 @@ final class GrpcDeliveries {
           ? reader.feedOfStored(cursor)
           : reader.feed(cursor, request.getAfterHash());
     }
-    grant.requireSubscriber(request.getSubscriber());
+    grant.requireUse(subscribers, request.getSubscriber());
     OptionalLong after =
         request.hasAfter() || request.hasSince() ? OptionalLong.of(cursor) : OptionalLong.empty();
     return request.hasShared()

@@ -514,7 +514,7 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
     answer(
         caller,
         () -> {
-          GrpcAuthorizer.grant().requireSubscriber(request.getSubscriber());
+          GrpcAuthorizer.grant().requireUse(subscribers, request.getSubscriber());
           Verdicts.Written written =
               verdicts.write(
                   request.getSubscriber(),

@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.api.http.network.NetworkStatusRoute;
 import dev.sorcha.peer.node.api.listener.OpenStreams;
 import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.publishing.Uploads;
+import dev.sorcha.peer.node.api.service.subscribers.StoredSubscribers;
 import java.time.Duration;
 
 /** The objects that serve the routes of one server. {@code Operations} selects their methods. */
@@ -41,6 +42,7 @@ final class Handlers {
   final NetworkStatusRoute networkStatus;
   final InvitationRoutes invitations;
   final Dashboard dashboard;
+  final StoredSubscribers storedSubscribers;
 
   Handlers(
       Services services,
@@ -53,6 +55,7 @@ final class Handlers {
     this.batches = new BatchRoutes(services, uploads.quota(), streams);
     this.deliveries = new HttpDeliveries(services, streams, heartbeat);
     this.subscribers = new SubscriberRoutes(services);
+    this.storedSubscribers = services.subscribers();
     this.rejections = new RejectionRoutes(services);
     this.transactionList = new TransactionListRoute(services);
     this.publish = new PublishRoutes(services, memory);

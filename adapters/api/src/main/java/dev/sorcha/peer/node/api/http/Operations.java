@@ -47,6 +47,7 @@ import dev.sorcha.peer.node.api.service.admin.PeerState;
 import dev.sorcha.peer.node.api.service.admin.RowQuery;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
+import dev.sorcha.peer.node.api.service.subscribers.StoredSubscribers;
 import dev.sorcha.peer.node.exchange.SketchFile;
 import dev.sorcha.peer.node.facts.LoggedEvent;
 import io.javalin.config.RoutesConfig;
@@ -172,20 +173,22 @@ final class Operations {
           HandlerType.findOrCreate(operation.method()),
           operation.path(),
           ctx -> {
-            ApiAuthorizer.grantOf(ctx).ifPresent(grant -> authorize(grant, operation, ctx));
+            ApiAuthorizer.grantOf(ctx)
+                .ifPresent(grant -> authorize(grant, operation, ctx, handlers.storedSubscribers));
             handler.handle(ctx);
           });
     }
   }
 
-  private static void authorize(Grant grant, Operation operation, Context ctx) {
+  private static void authorize(
+      Grant grant, Operation operation, Context ctx, StoredSubscribers subscribers) {
     if (operation.topicRights().stream().noneMatch(grant::hasForSomeTopics)) {
       grant.require(operation.right());
     }
     if (operation.path().startsWith("/api/v1/subscribers/{name}")) {
       grant.requireSubscriber(ctx.pathParam("name"));
     }
-    ctx.queryParams("subscriber").forEach(grant::requireSubscriber);
+    ctx.queryParams("subscriber").forEach(name -> grant.requireUse(subscribers, name));
   }
 
   private static Operation read(

@@ -67,7 +67,8 @@ final class RejectionRoutes {
   }
 
   void list(Context ctx) {
-    String name = permitted(ctx);
+    String name = ctx.pathParam("name");
+    ApiAuthorizer.callerOf(ctx).requireView(subscribers, name);
     long after =
         HttpDeliveries.cursor("after", Objects.requireNonNullElse(ctx.queryParam("after"), "0"));
     List<RejectionJson.Row> rows = new ArrayList<>();

@@ -116,6 +116,7 @@ final class SubscriberRoutes {
 
   void judge(Context ctx) throws IOException {
     String name = ctx.pathParam("name");
+    ApiAuthorizer.callerOf(ctx).requireUse(subscribers, name);
     JsonBody body =
         JsonBody.readIgnoringUnknown(
             ctx, MAX_BYTES, "{\"hash\":\"…\",\"accepted\":false,\"reason\":\"…\"}");

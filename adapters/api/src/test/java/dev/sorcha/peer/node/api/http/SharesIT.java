@@ -70,8 +70,12 @@ final class SharesIT {
           "read",
           "erp",
           "read",
+          "website",
+          "read,submit",
           "producer",
-          "submit",
+          "submit,subscriber:billing",
+          "clerk",
+          "read:prices,subscriber:billing",
           "admin",
           "operate",
           "till",
@@ -249,43 +253,88 @@ final class SharesIT {
     assertThat(send("bound", "GET", "/subscribers", "").body())
         .contains("job-1")
         .doesNotContain("billing");
-    assertThat(post("photos", BILLING + "/ack", "{'sequence':1}"))
-        .as("without a binding")
-        .isEqualTo(OK);
+    assertThat(post("erp", BILLING + "/ack", "{'sequence':1}")).as("its owner").isEqualTo(OK);
+  }
+
+  @Test
+  void otherApplicationCanOnlyLookAtASubscriber() throws Exception {
+    subscribe("erp", "billing");
+
+    for (Route route : Route.all()) {
+      if (route.path().contains("{name}")) {
+        String path = route.path().replace("/api/v1", "").replace("{name}", "billing");
+        boolean looks = route.method().equals("GET");
+        assertThat(outcome(send("website", route.method(), path, looks ? "" : "{}")))
+            .as(route.method() + " " + path)
+            .isEqualTo(looks ? OK : REFUSED);
+      }
+    }
+    for (String path : List.of("/transactions/batch", "/transactions/stream", "/messages/stream")) {
+      assertThat(send("website", "GET", path + "?subscriber=billing", "").body())
+          .contains(REFUSED, "subscriber:billing");
+    }
+  }
+
+  @Test
+  void operatorsAndBoundTokensUseASubscriberWithoutTakingIt() throws Exception {
+    subscribe("erp", "own");
+
+    assertThat(
+            List.of(subscribe("admin", "own"), subscribe("bound", "own"), subscribe("erp", "own")))
+        .containsOnly(OK);
+    assertThat(node.store.subscribers().ownerOf("own")).contains("erp");
+  }
+
+  @Test
+  void subscriberOfAnEarlyReleaseGoesToItsNextApplication() throws Exception {
+    node.store.subscribers().open(new ShareOwner("", false), "billing", 0, 0, "").join();
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "embedded", 0, 0, "").join();
+
+    assertThat(List.of(subscribe("admin", "billing"), subscribe("erp", "billing")))
+        .containsOnly(OK);
+    assertThat(List.of(subscribe("photos", "billing"), subscribe("photos", "embedded")))
+        .containsOnly(REFUSED);
   }
 
   @Test
   void boundTokenUsesOnlyItsOwnSubscribersOverGrpc() throws Exception {
+    assertGrpcRefusesAnotherSubscriber("bound");
+
+    var request = ListSubscribersRequest.getDefaultInstance();
+    assertThat(stub("bound").listSubscribers(request).getSubscribersList()).isEmpty();
+  }
+
+  @Test
+  void otherApplicationCannotUseASubscriberOverGrpc() throws Exception {
+    assertGrpcRefusesAnotherSubscriber("website");
+  }
+
+  private void assertGrpcRefusesAnotherSubscriber(String application) throws Exception {
     subscribe("erp", "billing");
-    var bound = stub("bound");
+    var other = stub(application);
     var ack = AcknowledgeRequest.newBuilder().setSubscriber("billing").setSequence(1).build();
     List<Runnable> calls =
         List.of(
-            () -> bound.acknowledge(ack),
+            () -> other.acknowledge(ack),
             () ->
-                bound
+                other
                     .subscribe(SubscribeRequest.newBuilder().setSubscriber("billing").build())
                     .next(),
             () ->
-                bound
+                other
                     .subscribeMessages(
                         SubscribeMessagesRequest.newBuilder()
                             .addTopics("a")
                             .setSubscriber("billing")
                             .build())
                     .next(),
-            () -> bound.judge(JudgeRequest.newBuilder().setSubscriber("billing").build()),
+            () -> other.judge(JudgeRequest.newBuilder().setSubscriber("billing").build()),
             () ->
-                bound.resumeSubscriber(
+                other.resumeSubscriber(
                     ResumeSubscriberRequest.newBuilder().setName("billing").build()));
 
     calls.forEach(call -> assertThatThrownBy(call::run).hasMessageContaining(REFUSED));
-    assertThat(
-            bound.listSubscribers(ListSubscribersRequest.getDefaultInstance()).getSubscribersList())
-        .isEmpty();
-    assertThat(stub("photos").acknowledge(ack).getAcknowledged())
-        .as("without a binding")
-        .isEqualTo(1);
+    assertThat(stub("erp").acknowledge(ack).getAcknowledged()).as("its owner").isEqualTo(1);
   }
 
   @Test
@@ -296,12 +345,12 @@ final class SharesIT {
         SubscribeMessagesRequest.newBuilder().setSubscriber("billing").addTopics("prices").build();
 
     for (String path : List.of(route, route + "&topics=prices", BILLING + "/rejections")) {
-      assertThat(send("till", "GET", path, "").body()).contains(REFUSED).doesNotContain("layoffs");
+      assertThat(send("clerk", "GET", path, "").body()).contains(REFUSED).doesNotContain("layoffs");
     }
-    assertThatThrownBy(() -> stub("till").subscribeMessages(request).next())
+    assertThatThrownBy(() -> stub("clerk").subscribeMessages(request).next())
         .hasMessageContaining(REFUSED)
         .hasMessageNotContaining("layoffs");
-    assertThat(send("photos", "GET", route + "&topics=prices", "").body()).contains("layoffs");
+    assertThat(send("erp", "GET", route + "&topics=prices", "").body()).contains("layoffs");
   }
 
   @Test
@@ -427,8 +476,8 @@ final class SharesIT {
     rejectWagesAndAPrice();
     var request = RejectMessageRequest.newBuilder().setSubscriber("billing").setPosition(1).build();
 
-    assertThat(post("till", BILLING + "/rejections", "{'position':1}")).isEqualTo(REFUSED);
-    assertThatThrownBy(() -> stub("till").rejectMessage(request)).hasMessageContaining(REFUSED);
+    assertThat(post("clerk", BILLING + "/rejections", "{'position':1}")).isEqualTo(REFUSED);
+    assertThatThrownBy(() -> stub("clerk").rejectMessage(request)).hasMessageContaining(REFUSED);
     assertThat(post("erp", BILLING + "/rejections", "{'position':1}")).isEqualTo(OK);
   }
 
@@ -437,7 +486,7 @@ final class SharesIT {
     rejectWagesAndAPrice();
 
     post("admin", BILLING + "/rejections/retry", "{'positions':[1," + (WAGES + 1) + "]}");
-    stream("till", "subscriber=billing");
+    stream("clerk", "subscriber=billing");
     assertThat(streams.getLast().lineFrom("data: ")).contains("tea");
 
     post("admin", BILLING + "/topics", "{'topics':['prices','wages']}");

@@ -83,6 +83,7 @@ final class TopicsIT {
 
   private static final EnvelopeSigner MILL =
       new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures());
+  private static final String BOUND_TOKEN = "b".repeat(32);
   private static final String SHOP_TOKEN = TokenFile.newToken();
 
   @AutoClose private final ApiTestNode node = new ApiTestNode();
@@ -95,6 +96,9 @@ final class TopicsIT {
   void open() throws IOException {
     TokenFile.add(
         node.apis.tokenFile(), Grant.of("shop", "publish:orders,read:stock.*", SHOP_TOKEN));
+    TokenFile.add(
+        node.apis.tokenFile(),
+        Grant.of("bound", "read:stock.*,subscriber:erp,subscriber:shop", BOUND_TOKEN));
 
     BodyMemory memory = new BodyMemory(10 << 20);
 
@@ -750,7 +754,7 @@ final class TopicsIT {
   void changeOfTopicsNeedsTheRightToReadBothTheOldAndTheNewOnes() throws Exception {
     createSubscriber("subscriber=erp&topics=orders");
     createSubscriber("subscriber=shop&topics=stock.eu");
-    token = SHOP_TOKEN;
+    token = BOUND_TOKEN;
 
     assertThat(codeOf(post("/subscribers/erp/topics", "{\"topics\":[\"stock.*\"]}")))
         .isEqualTo("MISSING_RIGHT");

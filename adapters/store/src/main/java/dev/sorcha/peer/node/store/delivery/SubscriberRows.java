@@ -33,8 +33,9 @@ public final class SubscriberRows {
   private SubscriberRows() {}
 
   /**
-   * Opens the subscriber of this name, and creates it if needed. From then on it counts towards the
-   * caller's shares, unless it reads something else.
+   * Opens the subscriber of this name, and creates it if needed. A new one belongs to the caller,
+   * and counts towards its shares. One that an early release left without an owner goes to the
+   * first application that reads the same and is no operator.
    *
    * @param start cursor of a new subscriber; ignored for an existing one
    * @param prunedAtStart the end of the pruned range in which a new subscriber starts, or 0. It is
@@ -51,18 +52,27 @@ public final class SubscriberRows {
     }
     return Sql.first(
         on,
-        "INSERT INTO subscribers"
-            + " (name, acknowledged, created_at, last_seen, gap_through, topics, application)"
-            + " VALUES (?1, ?2, ?3, ?3, nullif(?4, 0), nullif(?5, ''), ?6)"
-            + " ON CONFLICT (name) DO UPDATE SET last_seen = excluded.last_seen,"
-            + " application = iif(topics IS excluded.topics, ?6, application) RETURNING *",
+        "INSERT INTO subscribers (name, acknowledged, created_at, last_seen, gap_through, topics,"
+            + " application) VALUES (?1, ?2, ?3, ?3, nullif(?4, 0), nullif(?5, ''), ?6) ON CONFLICT"
+            + " (name) DO UPDATE SET last_seen = excluded.last_seen, application = iif(application"
+            + " = '' AND NOT ?7 AND topics IS excluded.topics, ?6, application) RETURNING *",
         SubscriberRows::subscriber,
         name,
         start,
         Instant.now(),
         prunedAtStart,
         topics,
-        caller.name());
+        caller.name(),
+        caller.isOperator() ? 1 : 0);
+  }
+
+  /** Returns the application that a subscriber belongs to, if it exists and has one. */
+  public static Optional<String> ownerOf(Connection on, String name) throws SQLException {
+    return Sql.first(
+        on,
+        "SELECT application FROM subscribers WHERE name = ? AND application <> ''",
+        row -> row.getString(1),
+        name);
   }
 
   private static Map<String, Long> countsByApplication(Connection on) throws SQLException {

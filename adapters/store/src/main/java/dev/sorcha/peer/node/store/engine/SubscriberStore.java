@@ -60,6 +60,11 @@ public final class SubscriberStore {
     return writer.edit(on -> SubscriberRows.open(on, caller, name, start, prunedAtStart, topics));
   }
 
+  /** Returns the application that a subscriber belongs to, if it exists and has one. */
+  public Optional<String> ownerOf(String name) throws StoreException {
+    return reader.query(on -> SubscriberRows.ownerOf(on, name));
+  }
+
   /** The last position that the topic index may have given out. */
   public long assignedPositions() throws StoreException {
     return reader.query(on -> Sql.number(on, "SELECT positions_through FROM retention"));

@@ -64,6 +64,11 @@ public final class StoredSubscribers {
         .findFirst();
   }
 
+  /** Returns the application that a subscriber belongs to, if it exists and has one. */
+  public Optional<String> ownerOf(String name) {
+    return Backend.read(() -> store.subscribers().ownerOf(name));
+  }
+
   /** Returns a subscriber, or throws BAD_SUBSCRIBER or NO_SUCH_SUBSCRIBER. */
   Subscriber require(String name) {
     requireName(name);
