@@ -4,12 +4,9 @@
 
 reports=target/reports
 part=
-fill_lanes=false
 # The system tier runs even the untagged tests of these modules, so the quick tier neither builds them nor downloads Kafka.
 system_modules=(tests/system testkit sinks)
 quick_tags='!lint & !system & !long'
-# The modules whose tests run. Empty means all that were built.
-tested_modules=()
 # Whether an earlier long class of this run has built the modules.
 is_built=false
 # A test class that takes longer than this hangs. A simulation can wait long for an idle processor.
@@ -47,10 +44,13 @@ build_modules() {
 # Runs tests of the modules that build_modules has just built. TestRun in tests/runner describes the arguments.
 #   run_tests TAGS CLASSES MINUTES [JVM_OPTION…]
 run_tests() {
-  local built=({,adapters/,tests/}*/target/class-path) runner=(tests/runner/target/sorcha-peer-*.jar)
-  [ ${#tested_modules[@]} = 0 ] || built=("${tested_modules[@]}")
-  java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dlanes.fill=$fill_lanes" -cp "${runner[0]}:$(cat tests/runner/target/class-path)" \
-    dev.sorcha.peer.runner.TestRun "$reports/$part" tests/data/reruns.txt "$@" "${built[@]%/target/class-path}"
+  local built=({,adapters/,tests/}*/target/class-path) runner=(tests/runner/target/sorcha-peer-*.jar) modules=() module
+  for module in "${built[@]%/target/class-path}"; do
+    [[ $part = system && " ${system_modules[*]} " = *" $module "* ]] || modules+=("$module")
+  done
+  [ "$part" != system ] || modules+=('tags=!lint & !long' "${system_modules[@]}")
+  java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "${runner[0]}:$(cat tests/runner/target/class-path)" \
+    dev.sorcha.peer.runner.TestRun "$reports/$part" tests/data/reruns.txt "$@" "${modules[@]}"
 }
 
 # Prints the names of the test classes in which a tag occurs.
@@ -64,7 +64,7 @@ need_system_tools() {
   need script bsdutils
   need curl curl
   need_node
-  need chromium chromium
+  need chromium-headless-shell chromium-headless-shell
   need_unpacked nats-server nats-server
   need_mosquitto
   need_unpacked promtool prometheus
@@ -103,7 +103,6 @@ part_lint() {
 }
 
 part_quick() {
-  local fill_lanes=true
   build_modules -pl "$(printf '!%s,' "${system_modules[@]}")"'!package/bom'
   # These tests end before the optimising compiler has paid off, even in the simulator. Much of their time goes into loading
   # classes, so verifying the bytecode is left to the system tier.
@@ -111,23 +110,15 @@ part_quick() {
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
 }
 
-run_untagged_system_tests() {
-  local part=$part/untagged tested_modules=("${system_modules[@]}")
-  run_tests "$quick_tags" '.*' "$class_minutes"
-}
-
 part_system() {
-  local status=0
   need_system_tools &
   build_modules -Pbrowser
   wait
-  run_untagged_system_tests || status=$?
-  run_tests 'system & !long' '.*' "$class_minutes" || status=$?
-  return "$status"
+  run_tests 'system & !long' '.*' "$class_minutes"
 }
 
 part_browser() {
-  need chromium chromium
+  need chromium-headless-shell chromium-headless-shell
   build_modules -Pbrowser
   run_tests 'browser & !long' '.*IT' "$class_minutes"
 }

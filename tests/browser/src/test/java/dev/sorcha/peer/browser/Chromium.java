@@ -21,8 +21,13 @@ import org.junit.jupiter.api.Assumptions;
  */
 final class Chromium implements AutoCloseable {
 
+  /** The headless shell comes first, because it opens a page in half the time. */
   private static final List<String> PLACES =
-      List.of("/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome");
+      List.of(
+          "/usr/bin/chromium-headless-shell",
+          "/usr/bin/chromium",
+          "/usr/bin/chromium-browser",
+          "/usr/bin/google-chrome");
 
   private final Playwright playwright;
   private final Browser browser;
@@ -39,7 +44,8 @@ final class Chromium implements AutoCloseable {
     Optional<Path> program = PLACES.stream().map(Path::of).filter(Files::isExecutable).findFirst();
     if (program.isEmpty()) {
       String missing =
-          "no Chromium was found (Debian: chromium): leaving out the dashboard's tests";
+          "no Chromium was found (Debian: chromium-headless-shell): leaving out the dashboard's"
+              + " tests";
       System.out.println(missing);
       Assumptions.abort(missing);
     }

@@ -18,7 +18,7 @@ final class Report {
   private static final int SLOWEST_SHOWN = 5;
   private static final int MAX_OUTPUT_LINES = 40;
 
-  private record Timing(String name, Duration time) {}
+  record Timing(String name, Duration time, Duration cpuTime) {}
 
   private final PrintStream out;
   private final int classes;
@@ -42,13 +42,12 @@ final class Report {
     printFailures("RERUN  ", result, log);
   }
 
-  synchronized void onResult(String name, ClassResult result, Duration time, Path log)
-      throws IOException {
+  synchronized void onResult(Timing timing, ClassResult result, Path log) throws IOException {
     passed += result.passed();
     failed.addAll(result.failed());
     skipped.addAll(result.skipped());
     if (!result.isEmpty()) {
-      timings.add(new Timing(name, time));
+      timings.add(timing);
     }
     if (!result.failed().isEmpty()) {
       printFailures("FAILED ", result, log);
@@ -81,7 +80,12 @@ final class Report {
     List<String> times =
         timings.stream()
             .sorted(Comparator.comparing(Timing::time).reversed())
-            .map(timing -> "%5d s  %s".formatted(timing.time().toSeconds(), timing.name()))
+            .map(timing ->
+                "%5d s  %4d s CPU  %s"
+                    .formatted(
+                        timing.time().toSeconds(),
+                        Math.max(0, timing.cpuTime().toSeconds()),
+                        timing.name()))
             .toList();
     Files.createDirectories(timesFile.getParent());
     Files.write(timesFile, times);

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.launcher.Launcher;
 
@@ -42,6 +44,9 @@ final class TestJvm {
           "-Dio.netty.leakDetection.level=simple");
 
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The unit of the times in {@code /proc}. */
+  private static final Duration TICK = Duration.ofMillis(10);
 
   private final Path folder = Files.createTempDirectory("test-jvm");
   private final Path address = folder.resolve("socket");
@@ -121,6 +126,28 @@ final class TestJvm {
     }
     socket.write(UTF_8.encode(className + "\n"));
     return (ClassResult) new ObjectInputStream(Channels.newInputStream(socket)).readObject();
+  }
+
+  /** Returns the processor time of this JVM and all that it has started; zero except on Linux. */
+  Duration cpuTime() {
+    long ticks =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants())
+            .mapToLong(TestJvm::ticksOf)
+            .sum();
+    return TICK.multipliedBy(ticks);
+  }
+
+  /** Unlike {@link ProcessHandle.Info}, this includes the children that have ended. */
+  private static long ticksOf(ProcessHandle process) {
+    try {
+      String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
+      // The fields after the name begin with the third; utime, stime, cutime and cstime are 14 to
+      // 17.
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum();
+    } catch (IOException ended) {
+      return 0;
+    }
   }
 
   /** Moves what the JVM has printed since the last call into a file. */

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
  *
  * <p>{@code TestRun REPORTS RERUNS TAGS CLASSES MINUTES [JVM_OPTION…] MODULE…} runs the tests that
  * match the tag expression, in the classes whose simple names match the regular expression, for at
- * most that many minutes each. It exits with 1 if a test failed, if none ran, or if one was skipped
- * and the environment variable {@code CI} is set.
+ * most that many minutes each. Among the modules, {@code tags=TAGS} replaces the expression for the
+ * later ones. It exits with 1 if a test failed, if none ran, or if one was skipped and the
+ * environment variable {@code CI} is set.
  */
 public final class TestRun {
 
@@ -29,16 +30,13 @@ public final class TestRun {
   private static final int MAX_LANES = 6;
 
   /**
-   * One lane for each processor. More would starve tests with real timers, and the simulations'
-   * lane already uses the time in which those wait.
+   * Two lanes for each processor, because tests with real nodes wait for timers half of the time.
+   * The simulations' lane takes what they leave.
    */
-  private static final int LANES = Math.min(Runtime.getRuntime().availableProcessors(), MAX_LANES);
+  private static final int LANES =
+      Math.min(2 * Runtime.getRuntime().availableProcessors(), MAX_LANES);
 
-  /**
-   * Whether the simulations' lane goes on with other suites. That suits tests that tolerate a busy
-   * machine, as those of the quick tier do.
-   */
-  private static final boolean FILLS_LANES = Boolean.getBoolean("lanes.fill");
+  private static final String TAGS_ARGUMENT = "tags=";
 
   record Settings(
       Path reports,
@@ -61,11 +59,14 @@ public final class TestRun {
       throws IOException, InterruptedException, ExecutionException {
     List<String> jvmOptions = new ArrayList<>();
     List<Suite> suites = new ArrayList<>();
+    String tags = args[2];
     for (String argument : List.of(args).subList(5, args.length)) {
       if (argument.startsWith("-")) {
         jvmOptions.add(argument);
+      } else if (argument.startsWith(TAGS_ARGUMENT)) {
+        tags = argument.substring(TAGS_ARGUMENT.length());
       } else {
-        suites.addAll(Suite.of(Path.of(argument), args[2], name -> name.matches(args[3])));
+        suites.addAll(Suite.of(Path.of(argument), tags, name -> name.matches(args[3])));
       }
     }
     Settings settings =
@@ -82,7 +83,7 @@ public final class TestRun {
   boolean run() throws IOException, InterruptedException, ExecutionException {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       List<Future<?>> lanes = new ArrayList<>();
-      lanes.add(startLane(threads, this::nextForSimulationLane));
+      lanes.add(startLane(threads, schedule::nextSimulation));
       for (int i = 0; i < LANES; i++) {
         lanes.add(startLane(threads, schedule::next));
       }
@@ -91,11 +92,6 @@ public final class TestRun {
       }
     }
     return report.finish(settings.reports().resolve("times.txt"), settings.skipsFail());
-  }
-
-  private Optional<Suite> nextForSimulationLane() {
-    Optional<Suite> simulation = schedule.nextSimulation();
-    return FILLS_LANES ? simulation.or(schedule::next) : simulation;
   }
 
   private Future<?> startLane(ExecutorService threads, Supplier<Optional<Suite>> suites) {
@@ -116,6 +112,7 @@ public final class TestRun {
     try {
       for (String type = first; type != null; type = suite.waiting().poll()) {
         long startNanos = System.nanoTime();
+        Duration cpuBefore = jvm.cpuTime();
         Path folder = settings.reports().resolve(suite.module().getFileName());
         ClassResult result = jvm.run(type, settings.classTimeout());
         if (!result.failed().isEmpty() && settings.reruns().allow(type)) {
@@ -124,6 +121,7 @@ public final class TestRun {
           report.onRerun(result, firstLog);
           jvm.stop();
           jvm = new TestJvm(suite, settings.jvmOptions());
+          cpuBefore = Duration.ZERO;
           result = jvm.run(type, settings.classTimeout());
         }
         Path log = folder.resolve(type + ".log");
@@ -131,7 +129,8 @@ public final class TestRun {
           jvm.saveOutput(log);
         }
         String name = ClassResult.simpleName(type) + " in " + suite.module();
-        report.onResult(name, result, Duration.ofNanos(System.nanoTime() - startNanos), log);
+        Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
+        report.onResult(new Report.Timing(name, time, jvm.cpuTime().minus(cpuBefore)), result, log);
         if (!result.failed().isEmpty()) {
           return;
         }
