@@ -1,17 +1,37 @@
 package dev.sorcha.peer.sim.scenario;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FaultsTest {
 
+  /** The criterion SC-004 in virtual time, which does not depend on the machine. */
+  @Test
+  @Tag("system")
+  void calmNetworkOfFiftyDeliversWithinHalfASecond() {
+    assertThat(Runs.complete(Runs.calm(50, 1)).latencies().p99()).isLessThan(500);
+  }
+
   @Test
   @Tag("system")
   void reachesEveryNodeThroughLossCrashesAndPartitions() {
+    runWithFaults(7, 10);
+  }
+
+  @Test
+  @Tag("long")
+  void reachesEveryNodeWithLessLossAndShorterPartitions() {
+    runWithFaults(0, 7);
+  }
+
+  /** Loss and the length of the partition grow with the seed. */
+  private static void runWithFaults(int firstSeed, int endSeed) {
     Runs.forSeeds(
-        0,
-        10,
+        firstSeed,
+        endSeed,
         seed -> {
           int nodes = Runs.someNodes(seed);
           Runs.complete(
@@ -39,7 +59,7 @@ class FaultsTest {
 
   /** When the partition ends, each side has long filled its links with its own peers. */
   @Test
-  @Tag("system")
+  @Tag("long")
   void longPartitionHeals() {
     Runs.complete(Runs.calm(150, 7).withTransactions(10).withPartition(Duration.ofMinutes(5)));
   }

@@ -79,10 +79,11 @@ class LongFixedSeedsTest {
   void membershipSurvivesChurnLiesPartitionsAndRestarts() {
     Duration minute = Duration.ofMinutes(1);
     Runs.forSeeds(
-        3,
+        2,
         6,
         seed -> {
-          Runs.run(new DiscoveryScript(200, seed, Duration.ofSeconds(10)));
+          ScriptReport report = Runs.run(new DiscoveryScript(200, seed, Duration.ofSeconds(10)));
+          assertThat(report.number("ms until all know 50 others")).isLessThan(10_000);
           Runs.run(new Churn(50, seed, 30, 1, minute));
           Runs.run(new Lies(50, seed, 10, minute));
           Runs.run(new Halves(50, seed, minute));

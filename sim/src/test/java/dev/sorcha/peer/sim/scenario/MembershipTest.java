@@ -3,14 +3,13 @@ package dev.sorcha.peer.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two seeds of each membership scenario, with 200 nodes, or with 50 if every node checks every
- * other one often. {@link LongMembershipTest} has more.
+ * One seed of each membership scenario, with 200 nodes, or with 50 if every node checks every other
+ * one often. {@link LongFixedSeedsTest} and {@link LongMembershipTest} have more.
  */
 @Tag("system")
 class MembershipTest {
@@ -18,22 +17,13 @@ class MembershipTest {
   private static final int NODES = 200;
   private static final int FEWER = 50;
 
-  private static void battery(IntFunction<Script> scripts) {
-    Runs.forSeeds(1, 3, seed -> Runs.run(scripts.apply(seed)));
-  }
-
   @Test
   void everyNodeFindsFiftyPeersThroughOneBootstrapNode() {
-    Runs.forSeeds(
-        1,
-        3,
-        seed -> {
-          ScriptReport report = Runs.run(new DiscoveryScript(NODES, seed, Duration.ofSeconds(10)));
+    ScriptReport report = Runs.run(new DiscoveryScript(NODES, 1, Duration.ofSeconds(10)));
 
-          assertThat(report.number("ms until all know 50 others"))
-              .as(report.command())
-              .isLessThan(10_000);
-        });
+    assertThat(report.number("ms until all know 50 others"))
+        .as(report.command())
+        .isLessThan(10_000);
   }
 
   /**
@@ -41,6 +31,7 @@ class MembershipTest {
    * learn of the last peer in two of these runs: no link led there, or the table had no place.
    */
   @Test
+  @Tag("long")
   void hundredPrivateNodesKnowEachOtherWithinTenSeconds() {
     LongStream.of(4, 12, 16, 23)
         .parallel()
@@ -56,7 +47,7 @@ class MembershipTest {
 
   @Test
   void deliversEverythingAndLinksNewNodesDuringChurn() {
-    battery(seed -> new Churn(FEWER, seed, 30, 1, Duration.ofMinutes(1)));
+    Runs.run(new Churn(FEWER, 1, 30, 1, Duration.ofMinutes(1)));
   }
 
   /** Six peers have vanished and the applications have stopped, but 49 links work. */
@@ -67,22 +58,22 @@ class MembershipTest {
 
   @Test
   void outlivesLiesAboutPeers() {
-    battery(seed -> new Lies(FEWER, seed, 10, Duration.ofMinutes(1)));
+    Runs.run(new Lies(FEWER, 1, 10, Duration.ofMinutes(1)));
   }
 
   @Test
   void partitionHealsWithoutBootstrapNodes() {
-    battery(seed -> new Halves(FEWER, seed, Duration.ofMinutes(1)));
+    Runs.run(new Halves(FEWER, 1, Duration.ofMinutes(1)));
   }
 
   @Test
   void forgetsDeadPeersThatLiarsKeepNaming() {
-    battery(seed -> new Killed(FEWER, seed, 20, 3, Duration.ofMinutes(1)));
+    Runs.run(new Killed(FEWER, 1, 20, 3, Duration.ofMinutes(1)));
   }
 
   @Test
   void linksAfterRestartWithoutBootstrapNodes() {
-    battery(seed -> new Restart(FEWER, seed, 20));
+    Runs.run(new Restart(FEWER, 1, 20));
   }
 
   @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Proves that the simulator detects failures: each of these runs must fail. */
-@Tag("system")
+@Tag("long")
 class PlantedBugTest {
 
   private static final Scenario SCENARIO = Runs.calm(20, 5);

@@ -90,14 +90,14 @@ final class NetworkPageIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "1280, LIGHT",
-    "1280, DARK",
-    "800, LIGHT",
-    "800, DARK",
-    "390, LIGHT",
-    "390, DARK",
-  })
+  @CsvSource({"1280, DARK", "800, LIGHT", "390, LIGHT"})
+  @Tag("long")
+  void registerIsReadableInTheOtherThemeToo(int width, ColorScheme theme) {
+    registerIsReadableAndFitsTheScreen(width, theme);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1280, LIGHT", "800, DARK", "390, DARK"})
   void registerIsReadableAndFitsTheScreen(int width, ColorScheme theme) {
     BrowserContext context = STAGE.context(Chromium.look(width, theme));
     MockedNode.answer(context, "network", network("ca", self(), true, ""));

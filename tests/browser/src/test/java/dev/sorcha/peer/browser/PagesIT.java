@@ -30,7 +30,14 @@ final class PagesIT {
   @RegisterExtension static final Stage STAGE = new Stage();
 
   @ParameterizedTest
-  @CsvSource({"1280, LIGHT", "1280, DARK", "390, LIGHT", "390, DARK"})
+  @CsvSource({"1280, DARK", "390, LIGHT"})
+  @Tag("long")
+  void everyPageIsReadableInTheOtherThemeToo(int width, ColorScheme theme) throws Exception {
+    everyPageIsReadableAndFitsTheScreen(width, theme);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1280, LIGHT", "390, DARK"})
   void everyPageIsReadableAndFitsTheScreen(int width, ColorScheme theme) throws Exception {
     SmallNetwork network = STAGE.network();
     network.bury(2);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Lives in which the nodes are right, and the checks of messages must know why. */
-@Tag("system")
+@Tag("long")
 @ExtendWith(QuietNodes.class)
 final class HoleCausesTest {
   private static final Scenario MESH = Scenario.small(true, 0);

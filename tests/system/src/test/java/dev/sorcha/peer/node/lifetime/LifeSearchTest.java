@@ -43,7 +43,7 @@ final class LifeSearchTest {
   }
 
   @Test
-  @Tag("system")
+  @Tag("long")
   void failedLifeLeavesItsHistory() throws Exception {
     LifeWorker.Result life = LifeWorker.live(6, histories, PlantedBug.PRUNES_TOO_EARLY);
 

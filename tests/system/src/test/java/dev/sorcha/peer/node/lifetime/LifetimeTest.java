@@ -64,7 +64,7 @@ final class LifetimeTest {
   }
 
   @Test
-  @Tag("system")
+  @Tag("long")
   void aSeedRepeatsItsRun() {
     Optional<Set<Fault>> faults = Optional.of(EnumSet.allOf(Fault.class));
     assertThat(run(9, faults).toString())
@@ -91,7 +91,7 @@ final class LifetimeTest {
     "PAGES_INVENT_OMISSIONS, GAPS_HAVE_A_CAUSE",
     "PRUNES_TOO_EARLY, PRUNING_HAS_A_CAUSE"
   })
-  @Tag("system")
+  @Tag("long")
   void fixedLivesFindABugInCatchingUp(PlantedBug bug, Promise broken) {
     boolean isFound =
         Arrays.stream(FIXED_SEEDS)
@@ -102,7 +102,7 @@ final class LifetimeTest {
   }
 
   @Test
-  @Tag("system")
+  @Tag("long")
   void reportedLossDoesNotExcuseWhatANeighbourHas() {
     Transcript life = CatchUpRule.READER_GOES_OLDEST_FIRST.run(PlantedBug.BODIES_ARE_CALLED_GONE);
 
@@ -111,7 +111,7 @@ final class LifetimeTest {
   }
 
   @Test
-  @Tag("system")
+  @Tag("long")
   void nodeThatLooksHealthyDespiteALossIsFound() {
     Transcript life =
         CatchUpRule.PRUNED_TRANSACTION_IS_A_GAP.run(PlantedBug.PRUNED_IDS_ARE_LEFT_OUT);
@@ -143,7 +143,7 @@ final class LifetimeTest {
     "HUB_IGNORES_THE_RIGHTS, LEAVES_GET_ONLY_THEIR_TOPICS",
     "HUB_TAKES_LEAVES_FOR_UP_TO_DATE, BACKLOG_OF_A_LEAF_IS_TRUE"
   })
-  @Tag("system")
+  @Tag("long")
   void fixedLivesFindABugInTopicsOrLeaves(Messaging.Bug bug, Promise broken) {
     boolean isFound =
         Arrays.stream(FIXED_SEEDS)

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * The judge excuses no more than the guarantees do. Each life here has a fault that it must find.
  */
-@Tag("system")
+@Tag("long")
 @ExtendWith(QuietNodes.class)
 final class NarrowExcusesTest {
 
