@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +24,13 @@ final class ConformancePageTest {
 
   /** The cells of a row are its ID, behaviour, setting, deviation and evidence. */
   private static final int SETTING = 2;
+
+  private static Map<String, TestSource> sources = Map.of();
+
+  @BeforeAll
+  static void readTests() throws IOException {
+    sources = TestSource.readAll();
+  }
 
   @Test
   void everyStoryRequirementAndCriterionHasOneCompleteRow() throws IOException {
@@ -40,28 +47,48 @@ final class ConformancePageTest {
     }
   }
 
-  /** A cell has commands, which contain a space, and test classes, each followed by its methods. */
   @Test
   void everyNamedTestExists() throws IOException {
-    List<Path> tests = Checkout.files(name -> name.matches("\\w+(Test|IT)\\.java"));
-    List<String> missing = new ArrayList<>();
     for (List<String> row : rowsUnder("shown by")) {
-      String source = "";
-      for (String name : code(row.getLast())) {
-        if (name.contains(" ")) {
-          continue;
-        }
-        boolean isClass = Character.isUpperCase(name.charAt(0));
-        if (isClass) {
-          source = sourceOf(name, tests);
-        }
-        if (isClass ? source.isEmpty() : !hasTest(source, name)) {
-          missing.add(row.getFirst() + ": " + name);
-        }
-      }
+      assertThat(citedIn(row)).as(row.getFirst()).allMatch(Cited::exists);
+    }
+  }
+
+  /** Coverage is a figure about all the tests, which only {@code ./verify --coverage} measures. */
+  @Test
+  void everyRowButThatOfCoverageHasATestInCi() throws IOException {
+    assertThat(rowsUnder("shown by"))
+        .filteredOn(row -> citedIn(row).stream().noneMatch(Cited::isInCi))
+        .extracting(List::getFirst)
+        .containsExactly("SC-008");
+  }
+
+  /** A test method, or a whole class if the method is empty. */
+  private record Cited(String type, String method) {
+    boolean exists() {
+      TestSource source = sources.get(type);
+      return source != null && (method.isEmpty() || source.hasTest(method));
     }
 
-    assertThat(missing).isEmpty();
+    boolean isInCi() {
+      TestSource source = sources.get(type);
+      return source != null && (method.isEmpty() ? source.isInCi() : source.isInCi(method));
+    }
+  }
+
+  /** A cell has commands, which contain a space, and test classes, each followed by its methods. */
+  private static List<Cited> citedIn(List<String> row) {
+    List<Cited> cited = new ArrayList<>();
+    for (String name : code(row.getLast())) {
+      if (Character.isUpperCase(name.charAt(0))) {
+        cited.add(new Cited(name, ""));
+      } else if (!name.contains(" ")) {
+        String type = cited.getLast().type();
+        cited.remove(new Cited(type, ""));
+        cited.add(new Cited(type, name));
+      }
+    }
+    return cited;
   }
 
   @Test
@@ -76,22 +103,6 @@ final class ConformancePageTest {
             .isTrue();
       }
     }
-  }
-
-  private static String sourceOf(String testClass, List<Path> tests) throws IOException {
-    for (Path test : tests) {
-      if (test.endsWith(testClass + ".java")) {
-        return Files.readString(test);
-      }
-    }
-    return "";
-  }
-
-  /** Whether the method has a test annotation, with no other method's body in between. */
-  private static boolean hasTest(String source, String method) {
-    return Pattern.compile("(?s)@\\w*Test\\b[^;]*?\\bvoid " + Pattern.quote(method) + "\\(")
-        .matcher(source)
-        .find();
   }
 
   /** The rows of all tables that have a column with this heading. */

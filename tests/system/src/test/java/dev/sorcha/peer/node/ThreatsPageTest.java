@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,15 +27,17 @@ final class ThreatsPageTest {
   private static final Pattern CITED = Pattern.compile("\\b[Tt]hreats?[\\s*]+([A-Z]\\d+)\\b");
 
   @Test
-  void everyNamedTestExists() throws IOException {
-    Set<String> tests =
-        Checkout.files(name -> name.matches("\\w+(Test|IT)\\.java")).stream()
-            .map(file -> file.getFileName().toString().replace(".java", ""))
-            .collect(Collectors.toSet());
+  void everyNamedTestExistsAndEachRowHasOneInCi() throws IOException {
+    Map<String, TestSource> sources = TestSource.readAll();
+    String page = Checkout.read("docs/internals/threats.md");
 
-    assertThat(found(TEST, Checkout.read("docs/internals/threats.md")))
-        .isNotEmpty()
-        .isSubsetOf(tests);
+    assertThat(found(TEST, page)).isNotEmpty().isSubsetOf(sources.keySet());
+    sources.values().removeIf(source -> !source.isInCi());
+    assertThat(page.lines().filter(line -> line.startsWith("|")))
+        .filteredOn(row -> !found(TEST, row).isEmpty())
+        .filteredOn(row -> found(TEST, row).stream().noneMatch(sources::containsKey))
+        .as("defences and limits whose tests are all in the long tier")
+        .isEmpty();
   }
 
   @Test
