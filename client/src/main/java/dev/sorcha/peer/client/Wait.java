@@ -27,11 +27,12 @@ public final class Wait {
 
   /** Waits up to 20 seconds for three nodes, or for all nodes of a smaller network. */
   public static Wait custody() {
-    return copies(CUSTODY_COPIES);
+    return new Wait(CUSTODY_COPIES, false, MAX_TIMEOUT);
   }
 
   /**
-   * Waits up to 20 seconds for this many nodes.
+   * Waits up to 20 seconds for this many nodes. Fewer are never enough, even if the network is
+   * smaller or a node is down or refuses the transaction.
    *
    * @param nodes 1 to 3, including the node that accepts the submission
    */
@@ -40,13 +41,10 @@ public final class Wait {
       throw new IllegalArgumentException(
           "copies: " + nodes + " (expected: 1 to " + CUSTODY_COPIES + ")");
     }
-    return new Wait(nodes, false, MAX_TIMEOUT);
+    return new Wait(nodes, true, MAX_TIMEOUT);
   }
 
-  /**
-   * Returns a wait that never settles for fewer nodes, even if the network is smaller or a node is
-   * down or refuses the transaction. A node of 0.1.0 refuses the submission.
-   */
+  /** Returns a wait that never settles for fewer nodes, like that of {@link #copies}. */
   public Wait strict() {
     return new Wait(copies, true, timeout);
   }
@@ -75,14 +73,12 @@ public final class Wait {
   }
 
   private static String queryOf(int copies, boolean strict, Duration timeout) {
-    return copies == 1
-        ? ""
-        : "?wait="
-            + (strict ? "strict" : "custody")
-            + "&copies="
-            + copies
-            + "&seconds="
-            + timeout.toSeconds();
+    if (copies == 1) {
+      return "";
+    }
+    return (strict ? "?wait=strict&copies=" + copies : "?wait=custody")
+        + "&seconds="
+        + timeout.toSeconds();
   }
 
   /** Returns the longest wait for other nodes. */

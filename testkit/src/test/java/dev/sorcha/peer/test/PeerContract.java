@@ -511,7 +511,9 @@ abstract class PeerContract {
 
     Wait strict = Wait.custody().strict().atMost(Duration.ofSeconds(1));
     assertThat(get(peer.submit(bytes("strict"), strict)).reached()).isFalse();
-    assertThat(get(peer.submit(bytes("two"), Wait.copies(2).strict())).reached()).isTrue();
+    Wait three = Wait.copies(3).atMost(Duration.ofSeconds(1));
+    assertThat(get(peer.submit(bytes("three"), three)).reached()).isFalse();
+    assertThat(get(peer.submit(bytes("two"), Wait.copies(2))).reached()).isTrue();
 
     network.partition(0);
     Receipt alone = get(peer.submit(bytes("alone"), Wait.copies(2).atMost(Duration.ofSeconds(1))));

@@ -118,6 +118,10 @@ final class RelayIT {
     assertThat(CommandRun.of(hub, "submit", file, "--wait", "custody").exitCode()).isZero();
     assertThat(CommandRun.of(hub, "submit", file, "--wait", "strict", "--timeout", "1s").exitCode())
         .isEqualTo(ExitCode.TIMED_OUT);
+    assertThat(
+            CommandRun.of(hub, "submit", file, "--wait=custody", "--copies=3", "--timeout=1s")
+                .exitCode())
+        .isEqualTo(ExitCode.TIMED_OUT);
     assertThat(CommandRun.of(hub, "submit", file, "--wait", "strict", "--copies", "2").exitCode())
         .isZero();
   }

@@ -39,14 +39,14 @@ public final class OutboxClient {
    * Returns the status as soon as enough nodes have the transaction on disk, or after this time.
    *
    * @param copies the number of nodes, including this one
-   * @param strict whether fewer are never enough
+   * @param strict whether to wait for that number instead of custody
    * @param seconds at most {@link #MAX_WAIT_SECONDS}
    */
   public Document<StatusJson> statusOnceCopied(TxId id, int copies, boolean strict, long seconds)
       throws NodeUnreachable, ApiProblem {
+    String wait = strict ? "wait=strict&copies=" + copies : "wait=custody";
     return node.get(
-        "/api/v1/transactions/%s/status?wait=%s&copies=%d&seconds=%d"
-            .formatted(id.hex(), strict ? "strict" : "custody", copies, seconds),
+        "/api/v1/transactions/%s/status?%s&seconds=%d".formatted(id.hex(), wait, seconds),
         StatusJson.class);
   }
 

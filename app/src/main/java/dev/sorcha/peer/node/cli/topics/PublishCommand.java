@@ -159,7 +159,7 @@ public final class PublishCommand extends NodeCommand {
       paramLabel = "N",
       description =
           "With --wait custody or strict: nodes that must have the messages on disk, this one"
-              + " included. 2 or 3 (default: 3).")
+              + " included: 2 or 3. Fewer are never enough.")
   private int copies;
 
   @Option(

@@ -91,8 +91,8 @@ public final class SubmitCommand extends NodeCommand {
       converter = WaitTarget.Converter.class,
       description =
           "Wait until all or this percentage of the linked peers have the transaction, or until"
-              + " custody: enough peers have stored it. With strict, fewer than --copies are never"
-              + " enough.")
+              + " custody: three nodes have stored it, or all nodes of a smaller network. With"
+              + " strict, fewer than three are never enough.")
   private @Nullable WaitTarget target;
 
   @Option(
@@ -100,7 +100,7 @@ public final class SubmitCommand extends NodeCommand {
       paramLabel = "N",
       description =
           "With --wait custody or strict: nodes that must have the transaction on disk, this one"
-              + " included. 2 or 3 (default: 3).")
+              + " included: 2 or 3. Fewer are never enough.")
   private int copies;
 
   @Option(

@@ -41,7 +41,7 @@ public record WaitTarget(int percent, int copies, boolean strict) {
     if (copies < 2 || copies > CUSTODY_COPIES) {
       throw new CommandFailed(ExitCode.USAGE, "--copies: " + copies + " (expected: 2 or 3)");
     }
-    return new WaitTarget(0, copies, target.strict());
+    return new WaitTarget(0, copies, true);
   }
 
   public boolean isCustody() {

@@ -75,8 +75,9 @@ final class GrpcTopics {
     caller.requirePublish(Publications.requireTopic(request.getTopic()));
     List<MessageContent> messages = contentsOf(request);
     CopyWait wait =
-        CopyWait.ofSigned(
+        CopyWait.ofFields(
             request.getCopies(),
+            request.getCustody(),
             request.hasSeconds() ? request.getSeconds() : CopyWait.MAX_SECONDS);
     return services
         .publications()

@@ -83,13 +83,17 @@ final class NodeMessages {
   }
 
   static CopyWait copyWait(SubmitBatchRequest request) {
-    return CopyWait.ofSigned(
-        request.getCopies(), request.hasSeconds() ? request.getSeconds() : CopyWait.MAX_SECONDS);
+    return CopyWait.ofFields(
+        request.getCopies(),
+        request.getCustody(),
+        request.hasSeconds() ? request.getSeconds() : CopyWait.MAX_SECONDS);
   }
 
   static CopyWait copyWait(SubmitRequest request) {
-    return CopyWait.ofSigned(
-        request.getCopies(), request.hasSeconds() ? request.getSeconds() : CopyWait.MAX_SECONDS);
+    return CopyWait.ofFields(
+        request.getCopies(),
+        request.getCustody(),
+        request.hasSeconds() ? request.getSeconds() : CopyWait.MAX_SECONDS);
   }
 
   static Gap gap(dev.sorcha.peer.node.facts.Gap gap) {

@@ -62,8 +62,12 @@ record Operation(
         oneOf(
             "wait",
             List.of("custody", "strict"),
-            "Answer once enough nodes have it on disk; strict never settles for fewer"),
-        number("copies", 2, CopyWait.CUSTODY, "These nodes, this one included"),
+            "Answer once it has custody, or with strict once three nodes have it on disk"),
+        number(
+            "copies",
+            2,
+            CopyWait.CUSTODY,
+            "Wait for this many nodes, this one included, and never settle for fewer"),
         number("seconds", 0, CopyWait.MAX_SECONDS, "Longest wait for them")
       };
     }

@@ -81,7 +81,9 @@ public final class Parameter {
     return OptionalLong.of(Long.parseLong(text));
   }
 
-  /** Reads {@code wait=custody&copies=2&seconds=5} from the query, or {@code wait=strict}. */
+  /**
+   * Reads {@code wait}, {@code copies} and {@code seconds}. Strict means three copies by default.
+   */
   public static CopyWait copyWait(Context ctx) {
     if (ctx.queryParam("wait") == null && ctx.queryParam("copies") == null) {
       return CopyWait.NONE;
@@ -91,10 +93,10 @@ public final class Parameter {
       throw new ApiException(
           ErrorCode.BAD_PARAMETER, "wait: unknown value (expected: custody or strict)");
     }
-    return CopyWait.of(
-        number(ctx, "copies", CopyWait.CUSTODY, 2, CopyWait.CUSTODY),
-        wait.equals("strict"),
-        number(ctx, "seconds", CopyWait.MAX_SECONDS, 0, CopyWait.MAX_SECONDS));
+    int seconds = number(ctx, "seconds", CopyWait.MAX_SECONDS, 0, CopyWait.MAX_SECONDS);
+    return wait.equals("custody") && ctx.queryParam("copies") == null
+        ? CopyWait.ofCustody(seconds)
+        : CopyWait.ofCopies(number(ctx, "copies", CopyWait.CUSTODY, 2, CopyWait.CUSTODY), seconds);
   }
 
   private static ApiException bad(String name, String text, int min, int max) {

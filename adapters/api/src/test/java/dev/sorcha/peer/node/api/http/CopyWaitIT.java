@@ -67,6 +67,8 @@ final class CopyWaitIT {
   @CsvSource({
     "?wait=custody&copies=2, true",
     "?wait=custody&seconds=1, false",
+    "?wait=custody&copies=3, true",
+    "?copies=3, true",
     "?wait=strict, true"
   })
   void answerNamesTheNodes(String query, boolean reached) throws Exception {
@@ -105,13 +107,14 @@ final class CopyWaitIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 2, true", "3, 3, false", "3, -3, true", "1500000, 2, true"})
+  @CsvSource({"3, 2, true", "3, 0, false", "3, 3, true", "3, -3, true", "1500000, 2, true"})
   void grpcAnswerNamesTheNodes(int sizeBytes, int copies, boolean reached) {
     SubmitResponse answer =
         submit(
             SubmitRequest.newBuilder()
                 .setData(ByteString.copyFrom(new byte[sizeBytes]))
                 .setCopies(copies)
+                .setCustody(copies == 0)
                 .build());
 
     assertThat(answer.getReached()).isEqualTo(reached);

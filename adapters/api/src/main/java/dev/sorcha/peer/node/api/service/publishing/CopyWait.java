@@ -24,29 +24,40 @@ public record CopyWait(int copies, boolean strict, Duration atMost) {
     return copies > 0;
   }
 
-  /** Checks the values of a caller, and throws an {@link ApiException} if they are out of range. */
-  public static CopyWait of(int copies, boolean strict, int seconds) {
-    if (copies == 0) {
-      return NONE;
-    }
+  /**
+   * Waits for exactly this many nodes.
+   *
+   * @throws ApiException if a value is out of range
+   */
+  public static CopyWait ofCopies(int copies, int seconds) {
     if (copies < 2 || copies > CUSTODY) {
-      throw outside("copies", copies, "0, 2, " + CUSTODY);
+      throw outside("copies", copies, "2 or " + CUSTODY);
     }
-    if (seconds < 0 || seconds > MAX_SECONDS) {
-      throw outside("seconds", seconds, "0.." + MAX_SECONDS);
-    }
-    return new CopyWait(copies, strict, Duration.ofSeconds(seconds));
+    return new CopyWait(copies, true, timeout(seconds));
   }
 
   /**
-   * Checks the values of a gRPC request, where a negative number of copies asks for a strict wait.
-   * A node of 0.1.0 refuses that number, whereas it would ignore a new field.
+   * Waits for custody, which settles for fewer nodes if no more can have a copy.
+   *
+   * @throws ApiException if the time is out of range
    */
-  public static CopyWait ofSigned(int copies, int seconds) {
-    if (copies < -CUSTODY || copies > CUSTODY || copies == 1 || copies == -1) {
-      throw outside("copies", copies, "0, 2, 3, or -2 or -3 for a strict wait");
+  public static CopyWait ofCustody(int seconds) {
+    return new CopyWait(CUSTODY, false, timeout(seconds));
+  }
+
+  /** Reads the fields of a gRPC request, where the sign of {@code copies} has no effect. */
+  public static CopyWait ofFields(int copies, boolean custody, int seconds) {
+    if (copies != 0) {
+      return ofCopies(Math.abs(copies), seconds);
     }
-    return of(Math.abs(copies), copies < 0, seconds);
+    return custody ? ofCustody(seconds) : NONE;
+  }
+
+  private static Duration timeout(int seconds) {
+    if (seconds < 0 || seconds > MAX_SECONDS) {
+      throw outside("seconds", seconds, "0.." + MAX_SECONDS);
+    }
+    return Duration.ofSeconds(seconds);
   }
 
   private static ApiException outside(String name, int value, String expected) {
