@@ -131,17 +131,12 @@ const PATHS: Record<string, string> = {
   'stream in': 'stream, inbound',
   unary: 'unary gRPC calls',
   rest: 'REST over HTTP/1.1',
-  polled: 'polls this node',
-};
-
-const STREAMS_OVER_REST: Record<string, string> = {
-  rest: 'REST stream, outbound',
   polled: 'REST stream, inbound',
 };
 
-/** Names a transport. The paths `rest` and `polled` carry a stream if the peer is linked. */
+/** Names a transport. The path `rest` carries a stream if the peer is linked. */
 export function path({ path: value, linked }: { path: string; linked?: boolean | undefined }): string {
-  return (linked ? STREAMS_OVER_REST[value] : undefined) ?? PATHS[value] ?? value;
+  return linked && value === 'rest' ? 'REST stream, outbound' : (PATHS[value] ?? value);
 }
 
 /** Formats a share from 0 to 1. Only the whole is 100 %. */

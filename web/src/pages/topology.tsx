@@ -52,7 +52,7 @@ const MAX_NAME_LENGTH = 12;
 const KINDS: [string, string][] = [
   ['stream', 'stream'],
   ['unary', 'unary calls'],
-  ['rest', 'REST calls or polled'],
+  ['rest', 'REST calls'],
   ['known', 'known, not linked'],
   ['failing', 'failing'],
 ];

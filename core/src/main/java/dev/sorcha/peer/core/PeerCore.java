@@ -30,7 +30,6 @@ import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.link.Liveness;
 import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.members.MembershipControl;
-import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -70,7 +69,6 @@ import dev.sorcha.peer.core.wiring.relaying.Relaying;
 import dev.sorcha.peer.core.wiring.transactions.BodyRequests;
 import dev.sorcha.peer.core.wiring.transactions.IncomingTransactions;
 import dev.sorcha.peer.core.wiring.transactions.LeafSubmissions;
-import dev.sorcha.peer.core.wiring.transactions.PolledBacklogs;
 import dev.sorcha.peer.core.wiring.transactions.Senders;
 import dev.sorcha.peer.core.wiring.transactions.StoreResults;
 import dev.sorcha.peer.core.wiring.transactions.Submissions;
@@ -258,15 +256,7 @@ public final class PeerCore {
             large,
             this::bodySources);
     this.senders = new Senders(knownPeers, guard, budgets, directory, lifecycle, audits);
-    this.incoming =
-        new IncomingTransactions(
-            links,
-            gossip,
-            large,
-            outbox,
-            catchUp,
-            senders,
-            new PolledBacklogs(gossip, config.gossip().recentOnLinkUp()));
+    this.incoming = new IncomingTransactions(gossip, large, outbox, catchUp, senders);
     this.fromLeaves =
         new LeafSubmissions(
             members,
@@ -286,8 +276,7 @@ public final class PeerCore {
             incoming,
             fromLeaves,
             senders);
-    this.unaryTransactions =
-        new UnaryTransactions(gossip, large, outbox, requests, submissions, incoming, senders);
+    this.unaryTransactions = new UnaryTransactions(gossip, outbox, submissions, senders);
     this.stored =
         new StoreResults(
             config.gossip(), gossip, large, outbox, catchUp, submissions, imports, links);
@@ -529,13 +518,11 @@ public final class PeerCore {
       case Timer.ProbeExpired() -> linkedPeers.onProbeExpired(now, out);
       case Timer.AddressDue() -> addressing.onAddressDue(now, out);
       case Timer.DialBackDue() -> addressing.onDialBackDue(now, out);
-      case Timer.DialDue() -> dialling.onDue(now, out);
+      case Timer.DialDue() -> dialling.reconsider();
       case Timer.NearDue() -> near.onDue(now, out);
       case Timer.SearchDue() -> audits.onSearchDue(now, out);
       case Timer.VisitDue() -> audits.onDue(now, out);
       case Timer.ClimbDue() -> dialling.onClimbDue(now, out);
-      case Timer.PollExpired(var peer, var turn) -> unaryPeers.onPollExpired(peer, turn, now, out);
-      case Timer.PollDue(var peer) -> links.onPollDue(peer, now, out);
       case Timer.RetryDue() -> links.onRetryDue(now, out);
       case Timer.HelloExpired(var link) -> linkedPeers.onHelloExpired(link, now, out);
       case Timer.PullExpired(var id, var peer) ->
@@ -704,9 +691,6 @@ public final class PeerCore {
           unaryTransactions.onNotify(
               from.id(), notify, () -> unaryPeers.canReach(from.id(), now, out), replyTo, now, out);
       case Request.Get get -> unaryTransactions.onGet(from.id(), get, replyTo, now, out);
-      case Request.Post post -> unaryTransactions.onPost(from.id(), post, replyTo, now, out);
-      case Request.PostPart part ->
-          unaryTransactions.onPostPart(from.id(), part, replyTo, now, out);
       case Request.OfChunks chunks -> large.onAsked(from.id(), chunks, replyTo, banned, out);
       case Request.ListPeers list ->
           out.respond(
@@ -730,7 +714,6 @@ public final class PeerCore {
               banned
                   ? Response.Statements.none(call)
                   : membership.onCalled(from.id(), call, now, out));
-      case Request.Poll poll -> unaryPeers.onPoll(from, poll, replyTo, now, out);
     }
     links.onCalledBy(from.id());
     directory.onContact(from.id(), now);
@@ -754,11 +737,6 @@ public final class PeerCore {
           incoming.onPart(from, request, chunkIndex, chunk, now, out);
       case Response.NoPart(var request) -> large.onNoPart(from, request, now, out);
       case Response.Contents contents -> {}
-      case Response.PartPosted(var part, var taken) -> {
-        if (taken && part.chunkIndex() + 1 == Chunk.countOf(part.sizeBytes())) {
-          submissions.onFetchedByCall(from, part.id(), now, out);
-        }
-      }
       case Response.Peers(var list, var peers, var total, var unidentified, _) -> {
         String host = directory.addressOf(from).map(PeerAddress::host).orElse("");
         directory.lists().onUnidentified(from, host, unidentified, now);
@@ -768,12 +746,6 @@ public final class PeerCore {
       case Response.Pong _, Response.Later _ -> {}
       case Response.Removals answer -> membership.onAnswered(from, answer, now, out);
       case Response.Statements answer -> membership.onAnswered(from, answer, now, out);
-      case Response.News news -> incoming.onNews(from, news, now, out);
-      case Response.Posted(var post, var taken) -> {
-        if (taken) {
-          submissions.onFetchedByCall(from, post.id(), now, out);
-        }
-      }
     }
     unaryPeers.onAnswered(from, response, now, out);
   }
@@ -784,17 +756,13 @@ public final class PeerCore {
     switch (request) {
       case Request.Get(var id) -> gossip.onPostponed(to, id, wait, now);
       case Request.OfChunks chunks -> large.transfers().onPostponed(to, chunks, wait, now, out);
-      case Request.Notify _, Request.Register _, Request.Poll _ -> {
+      case Request.Notify _, Request.Register _ -> {
         if (!links.onPostponed(to, request, wait, now, out)) {
           onCallFailed(to, request, busy(wait), now, out);
         }
       }
       // Repeated anyway, or asked for again.
-      case Request.ListPeers _,
-          Request.Ping _,
-          Request.Post _,
-          Request.Removals _,
-          Request.Statements _ ->
+      case Request.ListPeers _, Request.Ping _, Request.Removals _, Request.Statements _ ->
           onCallFailed(to, request, busy(wait), now, out);
     }
   }
@@ -814,8 +782,7 @@ public final class PeerCore {
         links.retry(to, request, failure, now, out);
       }
       case Request.Register register -> links.retry(to, request, failure, now, out);
-      case Request.Poll poll -> links.onPollFailed(to, failure, out);
-      case Request.ListPeers _, Request.Ping _, Request.Post _, Request.PostPart _ -> {}
+      case Request.ListPeers _, Request.Ping _ -> {}
       case Request.Removals _, Request.Statements _ -> {}
       case Request.OfChunks chunks -> large.onCallFailed(to, chunks, failure, now, out);
     }

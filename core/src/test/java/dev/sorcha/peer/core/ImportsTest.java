@@ -96,21 +96,21 @@ final class ImportsTest {
 
   @Test
   void peerWithoutAStreamIsToldOfARecentTransactionButNotOfAnOldOne() {
-    node.calls(1, new Request.Poll(0));
+    unaryPeerUp(1);
 
     imports(false, TWO);
     node.happens(new Input.Kept(TWO.id()));
     imports(true, ONE);
     node.happens(new Input.Kept(ONE.id()));
 
-    assertThat(newsInPolls()).containsExactly(has(ONE));
+    assertThat(notifications()).containsExactly(has(ONE));
   }
 
   @Test
   void peerWithoutAStreamIsToldOfALargeTransaction() {
     Transaction large = txOf(Frame.MAX_WHOLE + 1);
     List<Chunk> chunks = Chunk.allOf(large);
-    node.calls(1, new Request.Poll(0));
+    unaryPeerUp(1);
 
     node.happens(
         new Input.ImportedLarge(large.id(), chunks, WRITER, Optional.empty(), new ReplyTo<>(7)));
@@ -119,31 +119,30 @@ final class ImportsTest {
     }
     node.happens(new Input.Kept(large.id()));
 
-    assertThat(newsInPolls()).containsExactly(has(large));
+    assertThat(notifications()).containsExactly(has(large));
   }
 
   @Test
   void writerOfTheFileIsToldTooBecauseItMayHaveBeenRestored() {
-    node.calls(900, new Request.Poll(0));
+    unaryPeerUp(900);
 
     imports(true, ONE);
 
-    assertThat(newsInPolls()).containsExactly(has(ONE));
+    assertThat(notifications()).containsExactly(has(ONE));
   }
 
   @Test
   void largeImportLeavesRoomForNewTransactionsAndIsAnnouncedInFull() {
     List<Transaction> file = IntStream.range(0, 6_000).mapToObj(i -> tx("row " + i)).toList();
-    node.calls(1, new Request.Poll(0));
+    unaryPeerUp(1);
     imports(true, file.toArray(Transaction[]::new));
 
     List<Announcement> told = new ArrayList<>();
     while (told.size() < file.size()) {
-      var news = (Response.News) only(Effect.Respond.class, node.written()).getLast().response();
-      assertThat(news.entries()).hasSize(500);
-      told.addAll(news.entries());
-      node.calls(1, new Request.Poll(news.next()));
-      assertThat(newsInPolls()).isEmpty();
+      List<Announcement> page = notifications();
+      assertThat(page).hasSize(500);
+      told.addAll(page);
+      assertThat(notifications()).isEmpty();
       node.passes(Duration.ofMinutes(1));
     }
 
@@ -154,7 +153,7 @@ final class ImportsTest {
   void peerThatAsksToWaitAfterTheRequestHasTimedOutIsAskedAgain() {
     PeerId hub = node.unaryPeerUp(1);
     var get = new Request.Get(ONE.id());
-    node.answers(hub, new Response.News(new Request.Poll(1), List.of(has(ONE)), List.of(), 2));
+    node.calls(1, new Request.Notify(has(ONE)));
     node.written();
     node.passes(Duration.ofSeconds(5));
     node.fired(new Timer.PullExpired(ONE.id(), hub));
@@ -166,12 +165,27 @@ final class ImportsTest {
     assertThat(only(Effect.Call.class, node.written())).anyMatch(it -> it.request().equals(get));
   }
 
-  private List<Announcement> newsInPolls() {
-    return only(Effect.Respond.class, node.written()).stream()
-        .map(Effect.Respond::response)
-        .filter(Response.News.class::isInstance)
-        .flatMap(news -> ((Response.News) news).entries().stream())
-        .toList();
+  /** A node of ours without a stream. Its first acknowledgement shows that it is no legacy peer. */
+  private void unaryPeerUp(int number) {
+    var notify = new Request.Notify(has(tx("earlier")));
+    node.answers(
+        node.unaryPeerUp(number), new Response.Ack(notify, true, false, Optional.of(true)));
+    node.written();
+  }
+
+  /** Answers notifications until there are no more, and returns what they have announced. */
+  private List<Announcement> notifications() {
+    List<Announcement> told = new ArrayList<>();
+    for (int before = -1; before < told.size(); ) {
+      before = told.size();
+      for (Effect.Call call : only(Effect.Call.class, node.written())) {
+        if (call.request() instanceof Request.Notify notify) {
+          told.add(notify.announcement());
+          node.answers(call.to(), new Response.Ack(notify, false, true, Optional.of(false)));
+        }
+      }
+    }
+    return told;
   }
 
   @Test

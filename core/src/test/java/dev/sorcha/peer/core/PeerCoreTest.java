@@ -540,9 +540,8 @@ final class PeerCoreTest {
     assertThat(node.status().peers()).isEmpty();
   }
 
-  /** A legacy peer has no polls, whose failure would show that it is gone. */
   @Test
-  void idleNodeNoticesDeadRestPeerThatItDoesNotPoll() {
+  void idleNodeNoticesDeadRestPeer() {
     PeerId u = Samples.peer(1);
     node.happens(new Input.DialAnswered(Samples.address(1), Protocol.REST, u));
     node.written();

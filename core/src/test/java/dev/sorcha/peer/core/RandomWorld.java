@@ -252,15 +252,12 @@ final class RandomWorld {
         switch (call.request()) {
           case Request.Notify notify -> new Response.Ack(notify, true, false);
           case Request.Get get -> new Response.NotFound(get);
-          case Request.PostPart part -> new Response.PartPosted(part, true);
           case Request.OfChunks chunks -> new Response.NoPart(chunks);
           case Request.ListPeers asked -> new Response.Peers(asked, list(), 99);
           case Request.Register register -> new Response.Registered(register, true, "");
           case Request.Ping ping -> new Response.Pong(ping, NetworkState.ONLINE);
           case Request.Removals asked -> new Response.Removals(asked, List.of());
           case Request.Statements asked -> Response.Statements.none(asked);
-          case Request.Poll poll -> new Response.News(poll, List.of(), List.of(), 7);
-          case Request.Post post -> new Response.Posted(post, random.nextBoolean());
         };
     happens(new Input.Answered(call.to(), response));
   }

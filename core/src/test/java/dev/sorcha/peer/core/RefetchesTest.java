@@ -224,20 +224,6 @@ final class RefetchesTest {
   }
 
   @Test
-  void pollingPeerIsAskedAgainIfTheResponseToItsPollWasLost() {
-    node.calls(1, new Request.Poll(0));
-    node.calls(1, new Request.Notify(has(SALE)));
-    run(1);
-    node.calls(1, new Request.Poll(0));
-    run(6);
-
-    assertThat(only(Effect.Respond.class, effects))
-        .filteredOn(
-            it -> it.response() instanceof Response.News news && news.wanted().contains(SALE.id()))
-        .hasSize(2);
-  }
-
-  @Test
   void inventedAnnouncementsCauseOneReportInFiveMinutes() {
     peersFail(Failure.Kind.REFUSED);
     for (int i = 0; i < 30; i++) {
@@ -259,7 +245,8 @@ final class RefetchesTest {
               .mapToObj(number -> new Announcement(Samples.id(number), 100))
               .toList();
       node.unaryPeerUp(2);
-      node.answers(flooder, new Response.News(new Request.Poll(0), invented, List.of(), 1_000));
+      invented.forEach(what -> node.calls(2, new Request.Notify(what)));
+      node.passes(Duration.ofMinutes(1));
       node.fails(flooder, new Request.Ping(), Failure.Kind.IDENTITY);
     }
     run(6);

@@ -99,20 +99,6 @@ final class RepairingTest {
   }
 
   @Test
-  void asksAPollingPeerToPostTheBody() {
-    node.starts(StoredState.EMPTY);
-    node.calls(1, new Request.Poll(0));
-    storeWants(small(ONE));
-    assertThat(only(Effect.Respond.class, node.written()))
-        .anyMatch(
-            it -> it.response() instanceof Response.News news && news.wanted().contains(ONE.id()));
-
-    node.calls(1, new Request.Post(ONE.id(), ONE));
-
-    assertThat(saved(node.written())).containsExactly(Change.Keep.repair(ONE, Samples.peer(1)));
-  }
-
-  @Test
   void asksAPeerWithoutAStreamForTheChunksOfALargeBody() {
     Transaction film = Pieces.body(17, 1);
     node.starts(StoredState.EMPTY);

@@ -19,7 +19,6 @@ import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
-import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Symbol;
@@ -53,9 +52,7 @@ final class RolesTest {
     BODY,
     FOUND,
     ORDER,
-    NOTIFY,
-    POST,
-    NEWS
+    NOTIFY
   }
 
   private static TestNode nodeWith(Roles roles, StoredState stored) {
@@ -81,9 +78,6 @@ final class RolesTest {
         node.happens(new Input.MissingFound(from, new LookupFor.Page(1), List.of(t.id())));
       }
       case NOTIFY -> node.calls(1, new Request.Notify(has(t)));
-      case POST -> node.calls(1, new Request.Post(t.id(), t));
-      case NEWS ->
-          node.answers(from, new Response.News(new Request.Poll(0), List.of(has(t)), List.of(), 1));
     }
   }
 

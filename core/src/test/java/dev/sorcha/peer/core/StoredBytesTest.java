@@ -199,48 +199,6 @@ final class StoredBytesTest {
     assertThat(node.status().outbox()).isEqualTo(canConfirm ? 1 : 0);
   }
 
-  @ParameterizedTest
-  @CsvSource({"true", "false"})
-  void peerThatWasToldInAPollAndFetchedAfterADialIsAskedForItsCopy(boolean canConfirm) {
-    Transaction own = tx("own");
-    Request.Notify notify = new Request.Notify(has(own));
-    node.calls(1, new Request.Poll(0));
-    node.accepts(own);
-    node.written();
-    PeerId peer = node.unaryPeerUp(1);
-    node.calls(1, new Request.Get(own.id()));
-    node.written();
-
-    node.passes(Duration.ofSeconds(1));
-    node.fired(new Timer.ReannounceDue());
-
-    assertThat(only(Effect.Call.class, node.written())).map(Effect.Call::request).contains(notify);
-    assertThat(node.status().outbox()).isEqualTo(1);
-    node.answers(
-        peer, canConfirm ? ack(notify, true, false, true) : new Response.Ack(notify, true, false));
-    assertThat(node.status().outbox()).isZero();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"false, 0", "true, 1"})
-  void earlyFetchCountsOnceThePeerTurnsOutToPollUnlessItIsKnownToConfirm(
-      boolean hadStream, int waiting) {
-    if (hadStream) {
-      node.peerDown(node.peerUp(1));
-    }
-    Transaction own = tx("own");
-    node.accepts(own);
-    node.written();
-    node.calls(1, new Request.Get(own.id()));
-    node.calls(1, new Request.Poll(0));
-    node.written();
-
-    node.passes(Duration.ofSeconds(1));
-    node.fired(new Timer.ReannounceDue());
-
-    assertThat(node.status().outbox()).isEqualTo(waiting);
-  }
-
   private boolean isHeld() {
     node.happens(new Input.StatusAsked(T.id(), new ReplyTo<>(1)));
     Report report = only(Effect.Tell.class, node.written()).getFirst().report();

@@ -16,6 +16,7 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,9 @@ final class UnsavedBodiesTest {
   }
 
   private void announce(Transaction body) {
-    node.answers(hub, new Response.News(new Request.Poll(1), List.of(has(body)), List.of(), 2));
+    // The pause keeps the peer within its limit for calls.
+    node.passes(Duration.ofMillis(100));
+    node.calls(1, new Request.Notify(has(body)));
     node.written();
   }
 

@@ -62,8 +62,8 @@ final class LargeBodyIT {
   }
 
   @Test
-  void isFetchedInRangesAndPostedInPartsOverRest() {
-    try (TestNetwork network = on(Protocol.REST, Set.of())) {
+  void isFetchedInRangesOverRest() {
+    try (TestNetwork network = on(Protocol.REST, Set.of(Protocol.REST))) {
       network.join();
       network.awaitLinked();
       for (TestNode node : network.nodes()) {

@@ -13,7 +13,6 @@ import dev.sorcha.peer.node.config.AddressSettings;
 import dev.sorcha.peer.node.exchange.FileHead;
 import dev.sorcha.peer.node.exchange.TransactionWriter;
 import dev.sorcha.peer.node.store.Delivery;
-import dev.sorcha.peer.support.Blamed;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -118,10 +117,6 @@ final class ExchangeIT {
 
     await().atMost(Duration.ofMinutes(1)).until(() -> delivered(branch).size() >= 2_500);
     assertThat(delivered(branch)).containsExactlyInAnyOrderElementsOf(delivered(harbour));
-    // An upgrade that the restart interrupts leaves the two on plain REST until the next retry.
-    // There, 2,500 transactions need more calls than a peer may make in a minute.
-    Blamed.allowLimit(branch.id());
-    Blamed.allowLimit(island.id());
   }
 
   @Test

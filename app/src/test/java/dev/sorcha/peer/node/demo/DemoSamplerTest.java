@@ -27,7 +27,7 @@ final class DemoSamplerTest {
         0,
         0,
         new NodeStatus.Network(
-            5, 5, 0, signs, Optional.empty(), 0, absent, List.of(), Optional.empty()),
+            5, 5, 0, signs, Optional.empty(), 0, absent, List.of(), Optional.empty(), 0),
         new NodeStatus.Discovery(
             NodeStatus.Phase.ACTIVE, 1, Optional.empty(), Optional.empty(), Optional.empty()),
         List.of());

@@ -49,12 +49,7 @@ public final class Effects {
           sendOn(link, dialect, frame);
         }
       }
-      case Router.Route.Unary(var at, var transport) -> callFor(peer, at, transport, frame);
-      case Router.Route.Polled(var box) -> {
-        if (isForBox(frame)) {
-          box.put(frame, this);
-        }
-      }
+      case Router.Route.Unary(var at, _) -> callFor(peer, at, frame);
       case Router.Route.None() -> {}
     }
   }
@@ -79,15 +74,8 @@ public final class Effects {
       case Router.Route.Stream(var link, var dialect) ->
           dialect == Dialect.OURS || frame instanceof Frame.Original;
       case Router.Route.Unary unary -> true;
-      case Router.Route.Polled polled -> isForBox(frame);
       case Router.Route.None none -> false;
     };
-  }
-
-  private static boolean isForBox(Frame frame) {
-    return frame instanceof Frame.Announce
-        || frame instanceof Frame.Get
-        || frame instanceof Frame.Large.AskPieces;
   }
 
   /** Sends a frame on one link, if it concerns the link and not the peer. */
@@ -105,17 +93,6 @@ public final class Effects {
   /** Makes a unary call, by the transport known to work with this peer. */
   public void call(PeerId to, PeerAddress at, Request request) {
     written.add(new Effect.Call(to, at, router.transport(to), request));
-  }
-
-  /**
-   * Posts a chunk to a peer that requested it in answer to a poll, if the peer still takes calls
-   * over REST.
-   */
-  public void post(PeerId to, Request.PostPart part) {
-    if (router.route(to) instanceof Router.Route.Unary(var at, var transport)
-        && transport == Protocol.REST) {
-      call(to, at, part);
-    }
   }
 
   /** Closes the connection for unary calls. */
@@ -206,24 +183,19 @@ public final class Effects {
   }
 
   /**
-   * Translates a frame into unary calls. A body is posted to a peer that requested it in answer to
-   * a poll. Refusals and acknowledgements answer frames on a link, and have no call of their own.
+   * Translates a frame into unary calls. Bodies, refusals and acknowledgements answer frames on a
+   * link, and have no call of their own.
    */
-  private void callFor(PeerId peer, PeerAddress at, Protocol transport, Frame frame) {
+  private void callFor(PeerId peer, PeerAddress at, Frame frame) {
     switch (frame) {
       case Frame.Announce(var entries, var wantsCustody, _) ->
           entries.forEach(entry -> call(peer, at, new Request.Notify(entry)));
       case Frame.Get(var ids) -> ids.forEach(id -> call(peer, at, new Request.Get(id)));
       case Frame.AskPeers(var max) -> call(peer, at, new Request.ListPeers(max));
       case Frame.Hello hello -> call(peer, at, new Request.Register(hello.self()));
-      case Frame.Body(var id, var body) -> {
-        if (transport == Protocol.REST) {
-          call(peer, at, new Request.Post(id, body));
-        }
-      }
       case Frame.NotFound _, Frame.Stored _, Frame.Declined _, Frame.Credit _, Frame.Push _ -> {}
       case Frame.Peers _, Frame.Ping _, Frame.Pong _, Frame.AskReach _, Frame.Reach _ -> {}
-      case Frame.Linked _, Frame.Condition _, Frame.Tunnel _ -> {}
+      case Frame.Body _, Frame.Linked _, Frame.Condition _, Frame.Tunnel _ -> {}
       case Frame.AskDialBack _, Frame.DialedBack _, Frame.Goodbye _, Frame.Summary _ -> {}
       case Frame.Recon _, Frame.Large _, Frame.Trace _, Frame.Members _, Frame.History _ -> {}
     }

@@ -19,7 +19,7 @@ public sealed interface NodeEvent {
   /**
    * A peer became reachable.
    *
-   * @param isLinked whether it has a link, which the paths of REST may have too
+   * @param isLinked whether it has a link, which the path rest may have too
    */
   record PeerUp(PeerId peer, String path, boolean isLinked) implements NodeEvent {
 

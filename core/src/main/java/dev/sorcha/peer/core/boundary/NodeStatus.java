@@ -519,6 +519,7 @@ public record NodeStatus(
    *     in the table
    * @param otherKeys bootstrap addresses that answer with another key than the pinned one
    * @param sharedSince since when another process seems to use this node's key; empty if none does
+   * @param full peers that have refused this node's last link because they had no free one
    */
   public record Network(
       int active,
@@ -529,7 +530,8 @@ public record NodeStatus(
       int bootstraps,
       List<Absent> absent,
       List<OtherKey> otherKeys,
-      Optional<Instant> sharedSince) {
+      Optional<Instant> sharedSince,
+      int full) {
     public Network {
       partitionSigns = List.copyOf(partitionSigns);
       absent = List.copyOf(absent);
@@ -552,7 +554,8 @@ public record NodeStatus(
           0,
           List.of(),
           List.of(),
-          Optional.empty());
+          Optional.empty(),
+          0);
     }
   }
 
@@ -674,8 +677,8 @@ public record NodeStatus(
    * @param isLinked whether the peer has a link, on whichever transport
    * @param isCutOften whether the last few links that this node dialled all ended within seconds
    * @param refusesStreams whether the peer itself has declined the last request for a stream
-   * @param isOneWay whether this node calls the peer, which has never called back and takes no
-   *     polls. Transactions then pass in neither direction.
+   * @param isOneWay whether this node calls the peer, which has never called back. Transactions
+   *     then pass in neither direction.
    */
   public record Connection(
       boolean isLinked, boolean isCutOften, boolean refusesStreams, boolean isOneWay) {}
@@ -684,7 +687,7 @@ public record NodeStatus(
    * One peer.
    *
    * @param path the current connection: {@code stream out}, {@code stream in}, {@code unary},
-   *     {@code rest}, {@code polled} (the peer has reached this node by REST), or empty
+   *     {@code rest}, {@code polled} (a stream over REST that the peer has opened), or empty
    * @param tried whether this node has reached the peer at its announced address
    * @param source net group of the peer that reported it first
    * @param lastSeen the last contact of any kind

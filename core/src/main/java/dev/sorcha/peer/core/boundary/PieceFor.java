@@ -8,9 +8,6 @@ public sealed interface PieceFor {
   /** A peer that requested it on its link. */
   record Peer(PeerId id) implements PieceFor {}
 
-  /** A polling peer that requested it in answer to a poll. */
-  record Post(PeerId id) implements PieceFor {}
-
   /** A unary caller. */
   record Call(PeerId from, ReplyTo<Response> replyTo, Request.OfChunks request)
       implements PieceFor {}

@@ -1,15 +1,10 @@
 package dev.sorcha.peer.core.boundary;
 
-import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.List;
 
-/**
- * A unary call, made by or to this node. Most belong to the original services; {@link Poll}, {@link
- * Post} and {@link PostPart} exist only over REST.
- */
+/** A unary call, made by or to this node. Most belong to the original services. */
 public sealed interface Request {
 
   /** Transfers chunks of a large body. */
@@ -60,13 +55,6 @@ public sealed interface Request {
    */
   record GetPart(TxId id, int chunkIndex, int sizeBytes) implements OfChunks {}
 
-  /**
-   * Sends a chunk that the other end requested in answer to a poll; only over REST.
-   *
-   * @param sizeBytes size of the whole body
-   */
-  record PostPart(TxId id, int chunkIndex, int sizeBytes, Chunk chunk) implements OfChunks {}
-
   /** {@code GetPeerList}. */
   record ListPeers(int max) implements Request {}
 
@@ -94,14 +82,4 @@ public sealed interface Request {
 
   /** {@code Ping}. */
   record Ping() implements Request {}
-
-  /**
-   * Polls for messages: used by a peer that cannot be dialled; only over REST.
-   *
-   * @param after the {@code next} of the last answer, or 0
-   */
-  record Poll(long after) implements Request {}
-
-  /** Sends a body that the other end requested in answer to a poll; only over REST. */
-  record Post(TxId id, Transaction body) implements Request {}
 }

@@ -7,7 +7,6 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -109,46 +108,6 @@ public sealed interface Response {
       return !success && message.equals(BANNED);
     }
   }
-
-  /**
-   * Answers {@link Request.Poll}.
-   *
-   * @param wanted bodies that the polling peer should post
-   * @param parts chunks that it should post
-   * @param next the {@code after} of its next poll
-   */
-  record News(
-      Request.Poll request,
-      List<Announcement> entries,
-      List<TxId> wanted,
-      List<Frame.Large.AskPieces> parts,
-      long next)
-      implements Response {
-    public News {
-      entries = List.copyOf(entries);
-      wanted = List.copyOf(wanted);
-      parts = List.copyOf(parts);
-    }
-
-    /** An answer without requests for chunks. */
-    public News(Request.Poll request, List<Announcement> entries, List<TxId> wanted, long next) {
-      this(request, entries, wanted, List.of(), next);
-    }
-  }
-
-  /**
-   * Answers {@link Request.Post}.
-   *
-   * @param taken whether the bytes are verified and here
-   */
-  record Posted(Request.Post request, boolean taken) implements Response {}
-
-  /**
-   * Answers {@link Request.PostPart}.
-   *
-   * @param taken whether the chunk was accepted
-   */
-  record PartPosted(Request.PostPart request, boolean taken) implements Response {}
 
   /**
    * Answers any request: the caller is at a limit, and nothing was done.

@@ -23,11 +23,6 @@ public interface Router {
     return true;
   }
 
-  /** A queue of announcements and requests for a peer that polls. */
-  interface Box {
-    void put(Frame frame, Effects out);
-  }
-
   /** A transport to a peer. */
   sealed interface Route {
 
@@ -36,9 +31,6 @@ public interface Router {
 
     /** Unary calls to this address, by gRPC or REST. */
     record Unary(PeerAddress at, Protocol transport) implements Route {}
-
-    /** The peer cannot be dialled, and polls for the messages in this queue. */
-    record Polled(Box box) implements Route {}
 
     /** No transport; the loss of the peer is or will be reported to the state machines. */
     record None() implements Route {}

@@ -63,12 +63,6 @@ public sealed interface Timer {
   /** Try better transports to some peers. */
   record ClimbDue() implements Timer {}
 
-  /** A poll was held long enough, or the next one is overdue. */
-  record PollExpired(PeerId peer, long turn) implements Timer {}
-
-  /** Poll a peer again. */
-  record PollDue(PeerId peer) implements Timer {}
-
   /** Repeat an unanswered call. */
   record RetryDue() implements Timer {}
 

@@ -225,11 +225,6 @@ public final class Gossip {
         .toList();
   }
 
-  /** The recent transactions that a peer gets when it begins to poll. */
-  public List<Announcement> recent(Predicate<TxId> inOutbox) {
-    return replayable(config.recentOnLinkUp(), inOutbox);
-  }
-
   /**
    * A peer is reachable that reads this node's log. It is told only of the outbox, and of bodies
    * that are not in the log because the disk is slow or has failed.
@@ -269,9 +264,9 @@ public final class Gossip {
     neighbours.find(peer).ifPresent(neighbour -> neighbour.pushes().setLineFast(isFast));
   }
 
-  /** The transport to a peer changed. */
-  public void onTransportChanged(PeerId peer, boolean streams) {
-    neighbours.onTransportChanged(peer, streams);
+  /** A peer has got a stream in place of unary calls. */
+  public void onStreamOpened(PeerId peer) {
+    neighbours.find(peer).ifPresent(Neighbour::onStreamOpened);
   }
 
   /** A peer is unreachable. */

@@ -94,11 +94,8 @@ final class Neighbour {
     return hasStream;
   }
 
-  void onTransportChanged(boolean streams) {
-    hasStream = streams;
-    if (!streams) {
-      pushes.onStreamLost();
-    }
+  void onStreamOpened() {
+    hasStream = true;
     announcements.onTransportChanged();
     mark();
   }

@@ -115,17 +115,6 @@ final class Neighbours {
     }
   }
 
-  /** The transport to a peer changed: without a stream it takes no pushes. */
-  void onTransportChanged(PeerId peer, boolean streams) {
-    Neighbour neighbour = neighbours.get(peer);
-    if (neighbour == null) {
-      return;
-    }
-    boolean took = neighbour.takesPushes();
-    neighbour.onTransportChanged(streams);
-    takers -= took && !neighbour.takesPushes() ? 1 : 0;
-  }
-
   boolean contains(PeerId peer) {
     return neighbours.containsKey(peer) || leaves.containsKey(peer);
   }

@@ -65,11 +65,6 @@ final class PushQueue {
         && Frame.Push.cost(sizeBytes) <= credit;
   }
 
-  void onStreamLost() {
-    isLineFast = false;
-    isGranted = false;
-  }
-
   /** The unused credit, see {@link Frame.Push#cost}. */
   long credit() {
     return credit;

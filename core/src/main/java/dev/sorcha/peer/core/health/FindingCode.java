@@ -252,6 +252,16 @@ public enum FindingCode {
           "node.loop-silent",
           "network.authority-unreachable",
           "clock.wrong")),
+  NET_NO_FREE_LINK(
+      "net.no-free-link",
+      Severity.CRITICAL,
+      Duration.ofSeconds(15),
+      "No peer has a free link",
+      "Peers answer, but have as many links as they accept. The node receives nothing, and keeps"
+          + " submissions on disk. It tries again every few minutes.",
+      "raise Communication.MaxInboundLinks on those peers, add a node that others can dial, or let"
+          + " peers dial this one",
+      List.of("node.loop-silent")),
   NET_OFFLINE(
       "net.offline",
       Severity.CRITICAL,
@@ -262,6 +272,7 @@ public enum FindingCode {
       "check the network and the firewall of this machine; 'sorcha-peer peers --wide'"
           + " says why each peer fails",
       List.of(
+          "net.no-free-link",
           "bootstrap.failing",
           "bootstrap.other-key",
           "network.removed",

@@ -63,6 +63,7 @@ final class NetworkRules {
           new Finding(
               FindingCode.NET_PARTITION, String.join("; ", status.network().partitionSigns())));
     }
+    noFreeLink(status).ifPresent(found::add);
     connecting(facts).ifPresent(found::add);
     silent(facts).ifPresent(found::add);
     gone(facts).ifPresent(found::add);
@@ -100,6 +101,16 @@ final class NetworkRules {
       case STANDALONE -> Optional.of(standalone(facts));
       case ONLINE -> Optional.empty();
     };
+  }
+
+  private static Optional<Finding> noFreeLink(NodeStatus status) {
+    int full = status.network().full();
+    return status.state() != NetworkState.OFFLINE || full == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                FindingCode.NET_NO_FREE_LINK,
+                "this node has no link, and " + Text.count(full, "peer") + " had no room for one"));
   }
 
   private static String linkedLeaves(NodeStatus status) {

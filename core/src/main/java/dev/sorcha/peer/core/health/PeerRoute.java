@@ -54,10 +54,7 @@ public record PeerRoute(
           case "stream in" -> "a stream that the peer opened";
           case "unary" -> "unary calls";
           case "rest" -> isLinked() ? "a stream over REST" : "REST";
-          case "polled" ->
-              isLinked()
-                  ? "a stream over REST that the peer opened"
-                  : "REST calls that the peer makes";
+          case "polled" -> "a stream over REST that the peer opened";
           default -> "a stream";
         };
     return transport
@@ -83,7 +80,7 @@ public record PeerRoute(
     if (connection.refusesStreams()) {
       return "that peer offers no streams, so only other software there can give it one";
     }
-    if (path.equals("polled") || (streamsPreferred && !hasTriedStream)) {
+    if (streamsPreferred && !hasTriedStream) {
       return "run 'sorcha-peer netcheck' on that peer, which opens no stream";
     }
     String remedy =

@@ -76,14 +76,8 @@ final class CallRetries {
   private static boolean isRepeatable(Request request) {
     return switch (request) {
       case Request.Register _, Request.Notify _ -> true;
-      // The peer that wants a posted body requests it again.
-      case Request.Get _, Request.Post _, Request.OfChunks _ -> false;
-      case Request.ListPeers _,
-          Request.Ping _,
-          Request.Poll _,
-          Request.Removals _,
-          Request.Statements _ ->
-          false;
+      case Request.Get _, Request.OfChunks _, Request.ListPeers _, Request.Ping _ -> false;
+      case Request.Removals _, Request.Statements _ -> false;
     };
   }
 

@@ -102,11 +102,6 @@ public final class Ladder {
     return Stream.of(DialStep.values()).filter(it -> it.transport.compareTo(first) >= 0).toList();
   }
 
-  /** Begins a dial that tries only plain REST. */
-  static Climb beginAtLast(PeerId expected, Instant now) {
-    return new Climb(Optional.of(expected), List.of(DialStep.REST), Optional.empty(), now);
-  }
-
   /** Begins a dial of the transports above the current one; empty if there are none. */
   Optional<Climb> beginAbove(PeerId peer, DialStep current, Instant now) {
     List<DialStep> better = betterThan(current);
@@ -145,17 +140,19 @@ public final class Ladder {
           case UNREACHABLE, NOT_LISTENING, TIMED_OUT, REFUSED, UNIMPLEMENTED, MALFORMED ->
               stage == DialStage.CONNECT;
         };
+    boolean isCutOfKnownLink = Climb.mayBeTransient(failure) && sendsHellos(climb);
     return !isFinal
         && switch (next) {
           case STREAM, UPGRADE -> true;
           // Unary calls need the same handshake. They also need a call back, so a cut must not
           // send a peer there that is known to link.
-          case UNARY ->
-              stage == DialStage.TALK && !(Climb.mayBeTransient(failure) && sendsHellos(climb));
-          // Plain REST needs the same connection as the upgrade.
+          case UNARY -> stage == DialStage.TALK && !isCutOfKnownLink;
+          // Plain REST needs the same connection as the upgrade, and a call back too.
           case REST ->
               climb.attempt != DialStep.UPGRADE
-                  || (stage == DialStage.TALK && failure.kind() != Failure.Kind.TIMED_OUT);
+                  || (stage == DialStage.TALK
+                      && failure.kind() != Failure.Kind.TIMED_OUT
+                      && !isCutOfKnownLink);
         };
   }
 

@@ -110,6 +110,7 @@ final class Link {
     if (direction == Direction.OUTBOUND) {
       return isUpgraded ? "rest" : "stream out";
     }
+    // "polled" is the documented name of a stream over REST that the peer has opened.
     return isUpgraded ? "polled" : "stream in";
   }
 

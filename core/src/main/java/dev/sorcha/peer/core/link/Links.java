@@ -7,9 +7,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeStatus;
-import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Request;
-import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.Timer;
@@ -27,12 +25,11 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Chooses the transport to each peer: a stream ({@link Streams}), unary calls ({@link
- * UnaryRoutes}), or a queue that the peer polls ({@link PollQueues}).
+ * Chooses the transport to each peer: a stream ({@link Streams}) or unary calls ({@link
+ * UnaryRoutes}).
  *
- * <p>Always true: a peer with a primary link has no unary route, and a peer with another transport
- * does not use its queue. Changes are reported as a {@link LinkOutcome}. {@link Climbs} and {@link
- * Ladder} find new transports.
+ * <p>Always true: a peer with a primary link has no unary route. Changes are reported as a {@link
+ * LinkOutcome}. {@link Climbs} and {@link Ladder} find new transports.
  *
  * <p>Operations that must keep several transports consistent are methods of this class. Callers use
  * a part directly, such as {@link #streams}, for the others.
@@ -48,11 +45,9 @@ public final class Links implements Router {
   private final PeerId self;
   private final Streams streams;
   private final UnaryRoutes unary;
-  private final PollQueues pollQueues;
   private final Ladder ladder;
   private final Climbs climbs;
   private final CallRetries retries;
-  private final Poller poller;
   private final LeafLinks leaves;
 
   public Links(LinkConfig config, PeerId self, LeafLinks leaves, RandomGenerator random) {
@@ -60,11 +55,9 @@ public final class Links implements Router {
     this.self = self;
     this.streams = new Streams(config, self, leaves);
     this.unary = new UnaryRoutes(config);
-    this.pollQueues = new PollQueues(config);
     this.ladder = new Ladder(config.ladder(), leaves.isSelfLeaf(), random);
     this.climbs = new Climbs(config, self, ladder, peer -> fallbackOf(peer).isPresent());
     this.retries = new CallRetries(config.ladder(), random);
-    this.poller = new Poller(config.ladder());
   }
 
   /** Returns the part that holds the open links. */
@@ -82,11 +75,6 @@ public final class Links implements Router {
     return climbs;
   }
 
-  /** Returns the part that queues messages for the peers that poll this node. */
-  public PollQueues pollQueues() {
-    return pollQueues;
-  }
-
   /** Restores the last working transports of an earlier run. */
   public void onStarted(List<StoredPeer> peers, Instant now, Effects out) {
     for (StoredPeer peer : peers) {
@@ -98,7 +86,6 @@ public final class Links implements Router {
   /** The limit for links that peers dial has changed. Existing links stay. */
   public void onReconfigured(int maxInbound) {
     streams.onReconfigured(maxInbound);
-    pollQueues.onReconfigured(maxInbound);
   }
 
   // Dials.
@@ -107,17 +94,6 @@ public final class Links implements Router {
   public void dial(PeerAddress address, Optional<PeerId> expected, Instant now, Effects out) {
     if (!climbs.contains(address)) {
       climbs.begin(address, ladder.begin(expected, now), out);
-    }
-  }
-
-  /**
-   * Dials a peer without room for a link, to poll it. A peer accepts as many polling nodes as
-   * links, and without any connection this node would receive nothing. The dial asks for no
-   * upgrade.
-   */
-  public void dialForNews(PeerAddress address, PeerId peer, Instant now, Effects out) {
-    if (!climbs.contains(address)) {
-      climbs.begin(address, Ladder.beginAtLast(peer, now), out);
     }
   }
 
@@ -210,9 +186,7 @@ public final class Links implements Router {
       return outcome;
     }
     PeerId peer = streams.find(id).orElseThrow().peer;
-    boolean hadOther = unary.remove(peer);
-    hadOther |= pollQueues.setAside(peer);
-    return hadOther ? LinkOutcome.REROUTED : LinkOutcome.UP;
+    return unary.remove(peer) ? LinkOutcome.REROUTED : LinkOutcome.UP;
   }
 
   /** A stream ended. */
@@ -229,7 +203,6 @@ public final class Links implements Router {
   /** Closes every link to a peer and forgets its unary route. */
   public LinkOutcome cutOff(PeerId peer, CloseReason reason, Effects out) {
     boolean hadRoute = unary.remove(peer);
-    hadRoute |= pollQueues.setAside(peer);
     hadRoute |= streams.cutOff(peer, reason, out);
     return hadRoute ? LinkOutcome.DOWN : LinkOutcome.UNCHANGED;
   }
@@ -241,7 +214,7 @@ public final class Links implements Router {
     if (peer.equals(self) || streams.isLinked(peer) || !unary.add(peer, at, transport)) {
       return LinkOutcome.UNCHANGED;
     }
-    return pollQueues.setAside(peer) ? LinkOutcome.REROUTED : LinkOutcome.UP;
+    return LinkOutcome.UP;
   }
 
   /** A peer answered a call. */
@@ -279,54 +252,17 @@ public final class Links implements Router {
   }
 
   /**
-   * A peer asks to repeat a notification, registration or poll after a while.
+   * A peer asks to repeat a notification or registration after a while.
    *
    * @return whether it will be repeated
    */
   public boolean onPostponed(PeerId to, Request request, Duration wait, Instant now, Effects out) {
-    if (request instanceof Request.Poll) {
-      poller.onPostponed(to, wait, out);
-      return true;
-    }
     return unary.contains(to) && retries.onPostponed(to, request, wait, now, out);
   }
 
   /** Repeats the calls whose pause is over. */
   public void onRetryDue(Instant now, Effects out) {
     retries.onDue(this, now, out);
-  }
-
-  // Polling, by peers and of peers.
-
-  /** A peer polls. Its queue becomes the transport to it if there is no other. */
-  public LinkOutcome onPoll(
-      PeerId peer, Request.Poll poll, ReplyTo<Response> replyTo, Instant now, Effects out) {
-    boolean isOnlyRoute = route(peer) instanceof Route.None;
-    LinkOutcome outcome = pollQueues.onPoll(peer, poll, replyTo, isOnlyRoute, now, out);
-    if (outcome != LinkOutcome.FULL) {
-      ladder.onHeard(peer, out);
-    }
-    return outcome;
-  }
-
-  /** Begins to poll a peer, if only REST reaches it. */
-  public void startPolling(PeerId peer, Instant now, Effects out) {
-    poller.start(peer, route(peer), now, out);
-  }
-
-  /** A peer answered a poll. */
-  public void onNews(PeerId peer, Response.News news, Instant now, Effects out) {
-    poller.onNews(peer, route(peer), news, now, out);
-  }
-
-  /** A poll failed. */
-  public void onPollFailed(PeerId peer, Failure failure, Effects out) {
-    poller.onFailed(peer, failure, out);
-  }
-
-  /** The next poll of a peer is due. */
-  public void onPollDue(PeerId peer, Instant now, Effects out) {
-    poller.onDue(peer, route(peer), now, out);
   }
 
   // Transports.
@@ -344,14 +280,12 @@ public final class Links implements Router {
   /** A peer became unreachable. */
   public void onPeerDown(PeerId peer) {
     retries.onPeerDown(peer);
-    poller.stop(peer);
   }
 
   @Override
   public Route route(PeerId peer) {
     Route way = streams.route(peer);
-    way = way instanceof Route.None ? unary.route(peer) : way;
-    return way instanceof Route.None ? pollQueues.route(peer) : way;
+    return way instanceof Route.None ? unary.route(peer) : way;
   }
 
   @Override
@@ -381,7 +315,6 @@ public final class Links implements Router {
     return switch (route(peer)) {
       case Route.Stream stream -> streams.primary(peer).orElseThrow().path();
       case Route.Unary(var at, var transport) -> transport == Protocol.REST ? "rest" : "unary";
-      case Route.Polled polled -> "polled";
       case Route.None none -> "";
     };
   }
@@ -393,7 +326,7 @@ public final class Links implements Router {
         link.isPresent(),
         ladder.areLinksCut(peer) && link.filter(it -> it.hasLasted(now)).isEmpty(),
         ladder.refusesStreams(peer),
-        unary.awaitsCall(peer) && !poller.isPolling(peer));
+        unary.awaitsCall(peer));
   }
 
   /** Whether a peer was active since then. Peers that are not pinged always count as active. */
@@ -444,7 +377,6 @@ public final class Links implements Router {
     List<PeerId> peers = new ArrayList<>(streams.peers());
     peers.removeIf(leaves.isLeaf());
     peers.addAll(unary.peers());
-    peers.addAll(pollQueues.peers());
     return peers;
   }
 

@@ -90,7 +90,7 @@ final class UnaryRoutes {
     return route != null && !route.hasCalled;
   }
 
-  /** Returns the peers that are due for a ping. A peer that answers polls never is. */
+  /** Returns the peers that are due for a ping. */
   Map<PeerId, PeerAddress> takeIdle(Instant now) {
     Map<PeerId, PeerAddress> idle = new LinkedHashMap<>();
     for (Map.Entry<PeerId, UnaryRoute> entry : routes.entrySet()) {

@@ -10,9 +10,9 @@
  * </pre>
  *
  * <p>{@link dev.sorcha.peer.core.link.Links} is the state machine and chooses the transport to a
- * peer. {@code Streams}, {@code UnaryRoutes} and {@code PollQueues} are the transports, {@code
- * Climbs} the dials that look for one, {@code Ladder} their remembered results. {@link
- * dev.sorcha.peer.core.link.Liveness} notices dead links.
+ * peer. {@code Streams} and {@code UnaryRoutes} are the transports, {@code Climbs} the dials that
+ * look for one, {@code Ladder} their remembered results. {@link dev.sorcha.peer.core.link.Liveness}
+ * notices dead links.
  */
 @NullMarked
 package dev.sorcha.peer.core.link;

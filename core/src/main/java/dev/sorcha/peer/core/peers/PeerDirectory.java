@@ -270,6 +270,7 @@ public final class PeerDirectory {
             news.onReached(row, out);
           }
           row.resetFailures();
+          row.isFull = false;
           if (row.askedIn == 0) {
             discovery.ask(row, out);
           }
@@ -350,6 +351,11 @@ public final class PeerDirectory {
         .find(peer)
         .ifPresent(row ->
             checks.retryAfter(row, Jitter.around(config.turnedAwayPause(), random), now, out));
+  }
+
+  /** A peer has no free link for this node. */
+  public void onFull(PeerId peer) {
+    table.find(peer).ifPresent(row -> row.isFull = true);
   }
 
   /**
@@ -727,7 +733,8 @@ public final class PeerDirectory {
         bootstraps.count(rules::isOwn),
         absences.view(this::triesOf),
         bootstraps.otherKeys(),
-        duplicateKeys.since(now));
+        duplicateKeys.since(now),
+        (int) table.rows().stream().filter(row -> row.isFull && row.failures == 0).count());
   }
 
   private Optional<Absences.Tries> triesOf(PeerId peer) {

@@ -77,6 +77,9 @@ final class PeerRecord {
   /** The same if the peer itself has closed the last link. */
   Instant refusedUntil = Instant.MIN;
 
+  /** Whether the peer has refused the last link because it had no free one; not kept on disk. */
+  boolean isFull;
+
   /** Time of the next check. */
   Instant checkAt;
 

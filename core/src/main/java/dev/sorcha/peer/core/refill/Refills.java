@@ -237,7 +237,7 @@ public final class Refills {
   }
 
   /** Whether this peer is being asked for the body. */
-  public boolean isAsked(PeerId peer, TxId id) {
+  private boolean isAsked(PeerId peer, TxId id) {
     return !asking(peer, id).isEmpty();
   }
 

@@ -170,24 +170,15 @@ final class ChunkRequests {
   }
 
   private void askParts(Transfer transfer, Source source, Instant now, Effects out) {
-    ChunkTransports.Way way = wayTo(source);
-    if (way instanceof ChunkTransports.Way.Stream) {
+    if (!(wayTo(source) instanceof ChunkTransports.Way.Ranges(var at))) {
       return;
     }
     // Each chunk is a call, so the window does not grow.
     int share = share(transfer, source, Math.min(config.inFlight(), source.window.size()));
     List<Integer> chunkIndexes = transfer.missing(share - source.asked.size(), config.ahead());
-    if (chunkIndexes.isEmpty()) {
-      return;
-    }
-    chunkIndexes.forEach(chunkIndex -> source.asked.put(chunkIndex, now));
-    if (way instanceof ChunkTransports.Way.Ranges(var at)) {
-      for (int chunkIndex : chunkIndexes) {
-        out.call(
-            source.peer, at, new Request.GetPart(transfer.id, chunkIndex, transfer.sizeBytes()));
-      }
-    } else {
-      out.send(source.peer, new Frame.Large.AskPieces(transfer.id, chunkIndexes));
+    for (int chunkIndex : chunkIndexes) {
+      source.asked.put(chunkIndex, now);
+      out.call(source.peer, at, new Request.GetPart(transfer.id, chunkIndex, transfer.sizeBytes()));
     }
   }
 

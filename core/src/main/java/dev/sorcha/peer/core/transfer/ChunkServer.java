@@ -80,17 +80,6 @@ public final class ChunkServer {
     loadNext(out);
   }
 
-  /** A polling peer asks for chunks, which this node posts to it. */
-  public void onAskedInNews(
-      PeerId from, TxId id, List<Integer> chunkIndexes, boolean held, Effects out) {
-    for (int chunkIndex : chunkIndexes) {
-      if (held) {
-        enqueue(from, new Wanted(id, chunkIndex, new PieceFor.Post(from)));
-      }
-    }
-    loadNext(out);
-  }
-
   /** A caller asks for a whole body or for one chunk. */
   public void onAsked(
       PeerId from, Request.OfChunks request, ReplyTo<Response> replyTo, boolean held, Effects out) {
@@ -199,9 +188,6 @@ public final class ChunkServer {
               manifest.isPresent()
                   ? new Frame.Large.Contents(id, manifest.get())
                   : new Frame.Large.Lacks(id));
-      case PieceFor.Post post ->
-          throw new IllegalArgumentException(
-              "reader: " + post + " (expected: a peer on a link, or a caller)");
       case PieceFor.Call(var from, var replyTo, var request) -> {
         if (manifest.isPresent() && request instanceof Request.Stream stream) {
           out.respond(replyTo, new Response.Contents(stream, manifest.get()));
@@ -229,13 +215,6 @@ public final class ChunkServer {
           out.send(peer, new Frame.Large.Lacks(id));
           onChunkLeft(peer, out);
         }
-      }
-      case PieceFor.Post(var peer) -> {
-        if (chunk.isPresent()) {
-          note(peer, id, chunk.get());
-          out.post(peer, new Request.PostPart(id, chunkIndex, sizeBytes, chunk.get()));
-        }
-        onChunkLeft(peer, out);
       }
       case PieceFor.Call(var from, var replyTo, var request) -> {
         if (chunk.isPresent()) {

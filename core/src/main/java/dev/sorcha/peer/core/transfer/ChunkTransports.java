@@ -21,9 +21,6 @@ public interface ChunkTransports {
     /** One chunk per call, over REST. */
     record Ranges(PeerAddress at) implements Way {}
 
-    /** The peer only polls: it gets requests in its answers, and posts one chunk per call. */
-    record News() implements Way {}
-
     /** Chunks cannot be fetched from this peer at present. */
     record None() implements Way {}
   }

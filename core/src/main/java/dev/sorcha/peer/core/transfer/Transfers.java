@@ -271,13 +271,6 @@ public final class Transfers {
     }
   }
 
-  /** Whether this peer was asked for chunks of the transaction that have not arrived. */
-  public boolean isAsked(PeerId peer, TxId id) {
-    Transfer transfer = transfers.get(id);
-    Source source = transfer == null ? null : transfer.sources.get(peer);
-    return source != null && !source.asked.isEmpty();
-  }
-
   /** A chunk is on disk. */
   public void onStaged(
       TxId id,

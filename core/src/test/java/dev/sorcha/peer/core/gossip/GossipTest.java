@@ -767,7 +767,7 @@ final class GossipTest {
     accepted(t);
     written();
     for (int i = 1; i <= 40; i++) {
-      gossip.onTransportChanged(peer(i), true);
+      gossip.onStreamOpened(peer(i));
     }
     now = now.plus(config.roundInterval());
     known = 40;

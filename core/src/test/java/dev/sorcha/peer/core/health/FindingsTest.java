@@ -160,6 +160,13 @@ final class FindingsTest {
                 world.reason = "4 of 6 known peers reachable, 5 wanted";
               }),
           on(
+              FindingCode.NET_NO_FREE_LINK,
+              "this node has no link, and 2 peers had no room for one",
+              world -> {
+                world.state = NetworkState.OFFLINE;
+                world.fullPeers = 2;
+              }),
+          on(
               FindingCode.NET_CONNECTING,
               "started 5 s ago, 0 of 2 peers reached",
               world -> {

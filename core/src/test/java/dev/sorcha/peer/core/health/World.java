@@ -44,6 +44,7 @@ final class World {
   List<NodeStatus.Absent> absent = List.of();
   List<NodeStatus.OtherKey> otherKeys = List.of();
   Optional<Instant> sharedSince = Optional.empty();
+  int fullPeers;
   int waiting;
   int pulling;
   long waitingBytes;
@@ -292,7 +293,8 @@ final class World {
                 bootstrapNodes,
                 absent,
                 otherKeys,
-                sharedSince),
+                sharedSince,
+                fullPeers),
             new NodeStatus.Discovery(phase, 3, Optional.empty(), lastSuccess, Optional.empty()),
             peers,
             Map.of(),

@@ -417,6 +417,17 @@ final class LadderTest {
     assertThat(dials()).containsExactly(upgrade());
   }
 
+  @Test
+  void cutDuringAnUpgradeDoesNotLeadToPlainRest() {
+    dial();
+    links.onLinkDown(streams(), now, out);
+    dial();
+    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNREACHABLE);
+
+    assertThat(fails(Protocol.REST, DialStage.TALK, Failure.Kind.UNREACHABLE))
+        .isInstanceOf(Links.DialEnd.Failed.class);
+  }
+
   private LinkId linksOverRest(Failure.Kind streamFailure) {
     dial();
     fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, streamFailure);
@@ -531,13 +542,6 @@ final class LadderTest {
   }
 
   @Test
-  void fullHubIsPolledWithoutAnUpgrade() {
-    links.dialForNews(address(1), A, now, out);
-
-    assertThat(dials()).containsExactly(plain(Protocol.REST));
-  }
-
-  @Test
   void leafTriesOnlyLinks() {
     becomesLeaf(LadderConfig.DEFAULT.withPreferred(Protocol.GRPC));
     dial();
@@ -577,12 +581,8 @@ final class LadderTest {
   }
 
   @Test
-  void restIsOneWayOnlyIfThePeerTakesNoPolls() {
+  void restIsOneWayUntilThePeerCallsBack() {
     onRest();
-    links.startPolling(A, now, out);
-    assertThat(connection().isOneWay()).isFalse();
-
-    links.onPollFailed(A, new Failure(Failure.Kind.UNIMPLEMENTED, ""), out);
 
     assertThat(connection().isOneWay()).isTrue();
   }

@@ -43,9 +43,6 @@ public final class AbsenceDetector implements InputObserver {
   /** Time between two saves of the last contact, and more than the time between two timers. */
   static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** The paths on which this node polls for no list. Without a link, it cannot reconcile either. */
-  private static final Set<String> UNLISTED_PATHS = Set.of("unary", "polled");
-
   /** A peer that connects within this time after an absence is taken to return from it. A guess. */
   private static final Duration RETURN_TIME = Duration.ofMinutes(5);
 
@@ -65,8 +62,8 @@ public final class AbsenceDetector implements InputObserver {
   private final Runnable report;
   private final Set<PeerId> reachable = new HashSet<>();
 
-  /** The reachable peers that have returned on an unlisted path, with the time of their return. */
-  private final Map<PeerId, Instant> unlisted = new HashMap<>();
+  /** The reachable peers that have returned without a link, with the time of their return. */
+  private final Map<PeerId, Instant> unlinked = new HashMap<>();
 
   /** The peers among them that have supplied a backlog, and when. Their own log clears them. */
   private final Map<PeerId, Instant> suppliers = new HashMap<>();
@@ -122,7 +119,7 @@ public final class AbsenceDetector implements InputObserver {
         && hello.self().capabilities().distribution()) {
       withLog.add(hello.self().id());
       suppliers.remove(hello.self().id());
-      unlisted.remove(hello.self().id());
+      unlinked.remove(hello.self().id());
       endedByCallsAt = Optional.empty();
     }
     boolean isTick =
@@ -138,18 +135,18 @@ public final class AbsenceDetector implements InputObserver {
     }
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.PeerUp up) && !leaves.contains(up.peer())) {
-        onPeerUp(up.peer(), !up.isLinked() && UNLISTED_PATHS.contains(up.path()));
+        onPeerUp(up.peer(), !up.isLinked());
       } else if (effect instanceof Effect.Publish(NodeEvent.PeerDown down)) {
         reachable.remove(down.peer());
         withLog.remove(down.peer());
-        unlisted.remove(down.peer());
+        unlinked.remove(down.peer());
       } else if (effect instanceof Effect.Publish(NodeEvent.MemberRemoved(var removal, _))
           && reachable.equals(Set.of(removal.peer()))) {
         // A removed node refuses streams. The absence goes on, and the next peer ends it.
         endedByCallsAt = Optional.empty();
-      } else if (!unlisted.isEmpty()
+      } else if (!unlinked.isEmpty()
           && effect instanceof Effect.Publish(NodeEvent.Learned learned)) {
-        Instant upAt = unlisted.remove(learned.from());
+        Instant upAt = unlinked.remove(learned.from());
         if (upAt != null && upAt.plus(BACKLOG_TIME).isAfter(wallClock.instant())) {
           suppliers.putIfAbsent(learned.from(), wallClock.instant());
         }
@@ -166,17 +163,17 @@ public final class AbsenceDetector implements InputObserver {
     }
   }
 
-  private void onPeerUp(PeerId peer, boolean isUnlisted) {
+  private void onPeerUp(PeerId peer, boolean isUnlinked) {
     Instant now = wallClock.instant();
     if (reachable.isEmpty()) {
       returnedAt = lastContact.isPresent() ? now : Instant.MIN;
-      if (isUnlisted && lastContact.isPresent() && canStore.getAsBoolean()) {
+      if (isUnlinked && lastContact.isPresent() && canStore.getAsBoolean()) {
         endedByCallsAt = endedByCallsAt.or(() -> Optional.of(now));
       }
       onContact(retention.get());
     }
-    if (isUnlisted && returnedAt.plus(RETURN_TIME).isAfter(now)) {
-      unlisted.put(peer, now);
+    if (isUnlinked && returnedAt.plus(RETURN_TIME).isAfter(now)) {
+      unlinked.put(peer, now);
     }
     reachable.add(peer);
   }
@@ -191,7 +188,7 @@ public final class AbsenceDetector implements InputObserver {
     suppliers.clear();
     endedByCallsAt = Optional.empty();
     returnedAt = Instant.MIN;
-    unlisted.clear();
+    unlinked.clear();
     report.run();
   }
 

@@ -89,6 +89,18 @@ final class AbsenceDetectorTest {
   }
 
   @Test
+  void shortAbsenceIsReportedIfThePeerReturnsOverPlainRest() {
+    peerUp();
+    publish(new NodeEvent.PeerDown(PEER, "gone"));
+    ticks(Duration.ofSeconds(30));
+
+    publish(new NodeEvent.PeerUp(PEER, "rest", false));
+    ticks(Duration.ofMinutes(1));
+
+    assertThat(reports).isEqualTo(1);
+  }
+
+  @Test
   void absenceIsNotReportedIfThePeerReturnsWithALinkOverRest() {
     peerUp();
     publish(new NodeEvent.PeerDown(PEER, "gone"));

@@ -143,10 +143,7 @@ public final class Eclipser implements Party {
           case Request.Register register -> new Response.Registered(register, true, "welcome");
           case Request.Notify notify -> new Response.Ack(notify, true, false);
           case Request.Get get -> new Response.NotFound(get);
-          case Request.PostPart part -> new Response.PartPosted(part, true);
           case Request.OfChunks chunks -> new Response.NoPart(chunks);
-          case Request.Poll poll -> new Response.News(poll, List.of(), List.of(), poll.after());
-          case Request.Post post -> new Response.Posted(post, true);
           case Request.Statements call -> Response.Statements.none(call);
           case Request.Removals asked -> new Response.Removals(asked, List.of());
         };

@@ -151,8 +151,7 @@ final class SimulatedCalls {
   private void take(Pending call, SimNode to) {
     failAfter(DEADLINE.toNanos(), call, Failure.Kind.TIMED_OUT, "no answer");
     call.to = Optional.of(to);
-    ReplyTo<Response> reply =
-        call.request instanceof Request.Poll ? replies.askForNews(to) : replies.ask(to);
+    ReplyTo<Response> reply = replies.ask(to);
     answering.put(reply, call);
     traffic.onRequest(call.request);
     network.showCertificate(call.from, to);

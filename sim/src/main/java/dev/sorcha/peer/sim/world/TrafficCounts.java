@@ -73,19 +73,13 @@ public final class TrafficCounts {
         announcements++;
         gossipBytes += bytes;
       }
-      case Request.Get _, Request.Stream _, Request.GetPart _, Request.PostPart _ ->
-          gossipBytes += bytes;
+      case Request.Get _, Request.Stream _, Request.GetPart _ -> gossipBytes += bytes;
       case Request.ListPeers _,
           Request.Register _,
           Request.Ping _,
           Request.Removals _,
-          Request.Statements _,
-          Request.Poll _ ->
+          Request.Statements _ ->
           otherBytes += bytes;
-      case Request.Post post -> {
-        bodies++;
-        gossipBytes += bytes;
-      }
     }
   }
 
@@ -98,15 +92,13 @@ public final class TrafficCounts {
         gossipBytes += bytes;
       }
       case Response.NotFound _, Response.Contents _ -> gossipBytes += bytes;
-      case Response.Part _, Response.NoPart _, Response.PartPosted _, Response.Later _ ->
-          gossipBytes += bytes;
+      case Response.Part _, Response.NoPart _, Response.Later _ -> gossipBytes += bytes;
       case Response.Peers _,
           Response.Registered _,
           Response.Pong _,
           Response.Removals _,
           Response.Statements _ ->
           otherBytes += bytes;
-      case Response.News _, Response.Posted _ -> gossipBytes += bytes;
     }
   }
 

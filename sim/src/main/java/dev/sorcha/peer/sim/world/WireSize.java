@@ -177,13 +177,11 @@ public final class WireSize {
   public static int of(Request request) {
     return switch (request) {
       case Request.Notify _, Request.Get _, Request.Stream _, Request.GetPart _ -> ORIGINAL_MESSAGE;
-      case Request.PostPart part -> ORIGINAL_MESSAGE + part.chunk().size();
       case Request.ListPeers list -> ENVELOPE;
       case Request.Register(var claim) -> ENVELOPE + peer(claim);
-      case Request.Ping _, Request.Poll _, Request.Removals _ -> ENVELOPE;
+      case Request.Ping _, Request.Removals _ -> ENVELOPE;
       case Request.Statements(var query, var offered) ->
           ENVELOPE + query(query) + statements(offered);
-      case Request.Post(var id, var body) -> ORIGINAL_MESSAGE + body.size();
     };
   }
 
@@ -196,16 +194,13 @@ public final class WireSize {
       case Response.Contents(var stream, var manifest) -> ENVELOPE;
       case Response.Part(var request, var chunkIndex, var size, var chunk) ->
           ORIGINAL_MESSAGE + chunk.size();
-      case Response.NoPart _, Response.PartPosted _, Response.Later _ -> ENVELOPE;
+      case Response.NoPart _, Response.Later _ -> ENVELOPE;
       case Response.Peers(var list, var peers, var total, var unidentified, _) ->
           ENVELOPE + peers.stream().mapToInt(WireSize::peer).sum();
       case Response.Registered registered -> ENVELOPE + registered.message().length();
       case Response.Pong pong -> ENVELOPE;
-      case Response.News(var poll, var entries, var wanted, var parts, var next) ->
-          ENVELOPE + (entries.size() + wanted.size()) * ORIGINAL_MESSAGE;
       case Response.Statements(var request, var page, var digests) ->
           ENVELOPE + statements(page.statements()) + Long.BYTES * digests.size();
-      case Response.Posted posted -> ENVELOPE;
       case Response.Removals(var request, var removals) ->
           ENVELOPE + removals.stream().mapToInt(one -> one.signed().length()).sum();
     };

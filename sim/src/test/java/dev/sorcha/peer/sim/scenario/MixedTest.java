@@ -26,14 +26,6 @@ class MixedTest {
     assertThat(report.number("coverage")).isEqualTo(1.0);
   }
 
-  /** Fewer places for links than nodes that need one. The other nodes poll for news. */
-  @Test
-  void deliversEverythingToNodesWithoutRoomForALink() {
-    ScriptReport report = Runs.run(new Hidden(80, 7, 98, 2));
-
-    assertThat(report.number("coverage")).isEqualTo(1.0);
-  }
-
   /**
    * Only one node can be dialled. Each origin is linked only to it, and it is linked to all others.
    */

@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,25 +52,12 @@ final class FallbacksIT {
     Nodes.awaitHeld(FIRST, nodes.start(site.branch()));
   }
 
-  @Test
-  void branchOnRestCatchesUpOnAShortAbsenceWithoutAGap() throws Exception {
-    Site site = receiveOneAndStop(Protocol.REST);
-    List<Transaction> missed = sendFromAnotherSite(site.hub(), 20);
-
-    PeerNode branch = nodes.start(site.branch());
-
-    await()
-        .atMost(Nodes.SOON)
-        .until(() -> missed.stream().allMatch(one -> Nodes.find(branch, one.id()).isPresent()));
-    assertThat(gapAfterTheFirst(branch)).isEmpty();
-  }
-
-  /** A peer lists its newest 1,000 transactions over REST, and none over unary calls. */
+  /** The specified calls offer no way to ask a peer for what was missed. */
   @ParameterizedTest
-  @CsvSource({"REST, 1100", "GRPC, 20"})
-  void absenceThatThePeerCannotListIsAGap(Protocol transport, int count) throws Exception {
+  @CsvSource({"REST", "GRPC"})
+  void absenceThatThePeerCannotListIsAGap(Protocol transport) throws Exception {
     Site site = receiveOneAndStop(transport);
-    sendFromAnotherSite(site.hub(), count);
+    sendFromAnotherSite(site.hub(), 20);
 
     PeerNode branch = nodes.start(site.branch());
 

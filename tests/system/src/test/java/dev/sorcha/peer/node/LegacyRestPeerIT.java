@@ -93,7 +93,6 @@ final class LegacyRestPeerIT {
     await().atMost(Nodes.SOON).until(() -> peer.notified.contains(own.id().base64()));
     assertThat(Arrays.equals(peer.fetch(own.id().base64()), own.bytes())).isTrue();
     await().atMost(Nodes.SOON).until(() -> Nodes.status(node).outbox() == 0);
-    assertThat(peer.asked).as("polls").containsOnlyOnce("announcements");
   }
 
   @Test

@@ -8,7 +8,6 @@ import dev.sorcha.peer.core.guard.LimitsConfig;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import io.grpc.stub.StreamObserver;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,46 +119,14 @@ final class PeerLimitsIT {
     return bodies;
   }
 
-  private static int taken(Stranger stranger, List<Transaction> bodies) throws Exception {
-    int taken = 0;
-    for (Transaction body : bodies) {
-      HttpResponse<String> answer = stranger.post(body);
-      taken += answer.statusCode() == 200 && answer.body().contains("true") ? 1 : 0;
-    }
-    return taken;
-  }
-
   @Test
-  void hundredPostedTransactionsAreTaken() throws Exception {
-    List<Transaction> bodies = some(130, 500);
-    try (Stranger stranger = strangerTo(node("alder", LIMITS))) {
-      assertThat(taken(stranger, bodies.subList(0, 60))).isEqualTo(60);
-      stranger.reconnect();
-      assertThat(taken(stranger, bodies.subList(60, 130))).isEqualTo(40);
-      assertThat(Stranger.pause(stranger.post(bodies.getLast()))).isPresent();
-    }
-    try (Stranger stranger = strangerTo(node("birch", NONE))) {
-      assertThat(taken(stranger, bodies)).as("control").isEqualTo(130);
-    }
-  }
-
-  @ParameterizedTest
-  @EnumSource(
-      value = Way.class,
-      names = {"GRPC", "BOTH"})
-  void furtherTransactionsCountAsAnnouncements(Way way) throws Exception {
+  void furtherTransactionsCountAsAnnouncements() throws Exception {
     PeerNode node = node("alder", LIMITS);
     List<Transaction> bodies = some(130, 500);
     try (Stranger stranger = strangerTo(node)) {
       StreamObserver<PeerMessage> link = stranger.link();
-      int byLink = way == Way.BOTH ? 60 : bodies.size();
-      for (Transaction body : bodies.subList(0, byLink)) {
-        link.onNext(stranger.body(body));
-      }
-      // The link and REST share the limit, so the link's part has to arrive first.
-      Nodes.awaitHeld(bodies.get(Math.min(byLink, 100) - 1), node);
-      assertThat(taken(stranger, bodies.subList(byLink, bodies.size())))
-          .isEqualTo(way == Way.BOTH ? 40 : 0);
+      bodies.forEach(body -> link.onNext(stranger.body(body)));
+      Nodes.awaitHeld(bodies.get(99), node);
 
       // The node fetches at most ten at a time from a new peer.
       await().atMost(Nodes.SOON).until(() -> stranger.asked.size() >= 10);

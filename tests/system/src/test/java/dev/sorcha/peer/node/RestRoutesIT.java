@@ -2,7 +2,6 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.keys.NodeIdentity;
@@ -17,7 +16,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
@@ -232,32 +230,20 @@ final class RestRoutesIT {
     assertThat(response.body()).isEqualTo(noise.bytes());
   }
 
+  /** A node of 0.5.0 stops polling after such a status, and counts no failure of the peer. */
   @Test
-  void requestedBodyIsPosted() throws Exception {
-    Transaction transaction = Nodes.transaction(2_000, 2);
-    post("/api/v1/peers/register", "{\"peerInfo\":{}}");
-    var news =
-        client.sendAsync(
-            to("/api/v1/transactions/announcements?after=0").build(),
-            HttpResponse.BodyHandlers.ofByteArray());
-    await()
-        .atMost(Nodes.SOON)
-        .until(() -> Nodes.status(node).peers().stream().anyMatch(p -> p.path().equals("polled")));
-    String notification =
-        "{\"transactionHash\":\"%s\",\"transactionSize\":\"2000\"}"
-            .formatted(transaction.id().base64());
-    JsonNode ack = json(post("/api/v1/transactions/notify", notification));
-    assertThat(ack.path("willRequest").asBoolean()).isTrue();
-    assertThat(json(news.get()).path("wanted").get(0).asString())
-        .isEqualTo(transaction.id().base64());
+  void pollOfAnEarlierReleaseIsRefusedAtOnceWithoutAPenalty() throws Exception {
+    String registration = "{\"peerInfo\":{}}";
+    post("/api/v1/peers/register", registration);
 
-    HttpResponse<byte[]> posted =
-        send(
-            to("/api/v1/transactions/" + transaction.id().hex())
-                .header("Content-Type", "application/octet-stream")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(transaction.bytes())));
-    assertThat(json(posted).path("taken").asBoolean()).isTrue();
-    Nodes.awaitHeld(transaction, node);
+    for (int i = 0; i < 4; i++) {
+      assertThat(get("/api/v1/transactions/announcements?after=0").statusCode()).isEqualTo(400);
+      assertThat(post("/api/v1/transactions/" + "0".repeat(64), "x").statusCode()).isEqualTo(405);
+    }
+
+    assertThat(Nodes.status(node).reachable()).isZero();
+    assertThat(json(post("/api/v1/peers/register", registration)).path("success").asBoolean())
+        .isTrue();
   }
 
   @Test
@@ -316,17 +302,6 @@ final class RestRoutesIT {
             .header("Content-Type", "application/json")
             .header("Content-Encoding", "gzip")
             .POST(HttpRequest.BodyPublishers.ofByteArray(small.toByteArray())));
-  }
-
-  /** gRPC treats an HTTP/1.1 connection as one with an unfinished handshake. */
-  @Test
-  @Tag("long")
-  void longPollOutlivesTheHandshakeLimit() throws Exception {
-    long began = System.nanoTime();
-    HttpResponse<byte[]> news = get("/api/v1/transactions/announcements?after=7");
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(20));
-    assertThat(news.statusCode()).isEqualTo(200);
-    assertThat(json(news).path("next").asString()).isEqualTo("7");
   }
 
   @Test

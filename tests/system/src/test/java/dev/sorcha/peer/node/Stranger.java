@@ -140,15 +140,6 @@ public final class Stranger implements AutoCloseable {
     return FILLING.size();
   }
 
-  /** Posts a body for which the node did not ask. */
-  HttpResponse<String> post(Transaction body) throws Exception {
-    bodies.put(body.id().base64(), body);
-    return send(
-        to("/api/v1/transactions/" + body.id().hex())
-            .header("Content-Type", "application/octet-stream")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body.bytes())));
-  }
-
   public HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(URI.create("https://" + node + path));
   }

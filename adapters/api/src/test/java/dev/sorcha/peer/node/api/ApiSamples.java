@@ -85,7 +85,8 @@ public final class ApiSamples {
             0,
             absent,
             List.of(),
-            Optional.empty()),
+            Optional.empty(),
+            0),
         new NodeStatus.Discovery(
             NodeStatus.Phase.ACTIVE,
             7,

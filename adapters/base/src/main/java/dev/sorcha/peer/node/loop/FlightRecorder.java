@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.loop;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Pushed;
-import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Transaction;
 import java.util.ArrayDeque;
@@ -69,7 +68,6 @@ final class FlightRecorder {
       case Input.FrameArrived(var link, Frame.Body(var claimed, var body), var ours) ->
           isLarge(body);
       case Input.FrameArrived(var link, Frame.Push push, var ours) -> isLarge(push);
-      case Input.Received(var from, Request.Post post, var replyTo) -> isLarge(post.body());
       case Input.Answered(var from, Response.Found found) -> isLarge(found.transaction());
       default -> false;
     };

@@ -146,7 +146,7 @@ final class StatusGauges {
             it -> it.latest.peers().stream().filter(peer -> peer.path().equals(path)).count())
         .tag("protocol", protocol)
         .tag("direction", direction)
-        .description("Reachable peers; polled: they poll this node")
+        .description("Reachable peers; polled: a stream over REST that the peer opened")
         .register(registry);
   }
 

@@ -85,10 +85,8 @@ public final class Trails implements TxSteps.Listener {
       case TxStep.Arrived(var id, var peer, var sizeBytes, var via) ->
           add(id, What.ARRIVED, peer, "", sizeBytes, now);
       case TxStep.Saved(var id, var relayed) when relayed -> add(id, What.STORED, "", now);
-      case TxStep.Told(var id, var peer, var how) ->
-          peer.ifPresent(to -> add(id, What.TOLD, to, how, now));
-      case TxStep.Pushed(var id, var peer, var polled) ->
-          add(id, polled ? What.SERVED : What.PUSHED, peer, polled ? "posted" : "", now);
+      case TxStep.Told(var id, var peer, var how) -> add(id, What.TOLD, peer, how, now);
+      case TxStep.Pushed(var id, var peer) -> add(id, What.PUSHED, peer, "", now);
       case TxStep.Exchanged(var id, var what, var peer, var detail) ->
           add(id, what, peer, detail, now);
       case TxStep.Published(var event) -> published(event, now);

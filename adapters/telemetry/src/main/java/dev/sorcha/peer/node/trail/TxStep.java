@@ -4,7 +4,6 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.facts.Trail;
-import java.util.Optional;
 
 /** Something that happened to a transaction in this node. Codes are stable words. */
 public sealed interface TxStep {
@@ -39,14 +38,14 @@ public sealed interface TxStep {
   /** The time for a request is over. The peer may have answered. */
   record Expired(TxId id, PeerId peer) implements TxStep {}
 
-  /** Verified bytes arrived for the first time: by push, post, get or chunks. */
+  /** Verified bytes arrived for the first time: by push, get or chunks. */
   record Arrived(TxId id, PeerId peer, int sizeBytes, String via) implements TxStep {}
 
-  /** The node announced the transaction to a peer; without a peer, in answer to a poll. */
-  record Told(TxId id, Optional<PeerId> peer, String how) implements TxStep {}
+  /** The node announced the transaction to a peer. */
+  record Told(TxId id, PeerId peer, String how) implements TxStep {}
 
   /** The node sent the transaction to a peer that had not called for it by a request. */
-  record Pushed(TxId id, PeerId peer, boolean polled) implements TxStep {}
+  record Pushed(TxId id, PeerId peer) implements TxStep {}
 
   /** A further exchange with a peer, which only the answer of {@code trace} shows. */
   record Exchanged(TxId id, Trail.What what, PeerId peer, String detail) implements TxStep {}

@@ -125,7 +125,6 @@ public final class TxSteps {
           heard(from, List.of(announcement), "announced by a call");
       case Request.Get(var id) ->
           steps.add(new TxStep.Exchanged(id, What.WANTED, from, "by a call"));
-      case Request.Post(var id, var body) -> steps.add(new TxStep.Heard(id, from, "posted"));
       default -> {}
     }
   }
@@ -137,7 +136,6 @@ public final class TxSteps {
               new TxStep.Exchanged(
                   request.announcement().id(), What.HEARD, from, "already had it"));
       case Response.NotFound(var request) -> steps.add(notFound(request.id(), from));
-      case Response.News news -> heard(from, news.entries(), "in its announcements");
       default -> {}
     }
   }
@@ -147,13 +145,9 @@ public final class TxSteps {
       case Effect.Send(var link, var dialect, var frame, _) ->
           Optional.ofNullable(links.get(link)).ifPresent(peer -> sent(peer, frame));
       case Effect.Call(var to, var at, var rung, Request.Notify(var announcement)) ->
-          steps.add(new TxStep.Told(announcement.id(), Optional.of(to), "by a call"));
+          steps.add(new TxStep.Told(announcement.id(), to, "by a call"));
       case Effect.Call(var to, var at, var rung, Request.Get(var id)) ->
           steps.add(new TxStep.Asked(id, to, "by a call"));
-      case Effect.Call(var to, var at, var rung, Request.Post(var id, var body)) ->
-          steps.add(new TxStep.Pushed(id, to, true));
-      case Effect.Respond(var replyTo, Response.News news) ->
-          each(news.entries(), entry -> new TxStep.Told(entry.id(), Optional.empty(), ""));
       case Effect.Save(var change) -> saved(change, TxStep.Saving::new);
       case Effect.Tell(_, Report.OfSubmission outcome) -> steps.add(outcome(outcome));
       case Effect.Tell(_, Report.Batch batch) -> each(batch.outcomes(), TxSteps::outcome);
@@ -174,9 +168,9 @@ public final class TxSteps {
   private void sent(PeerId peer, Frame frame) {
     switch (frame) {
       case Frame.Announce(var entries, var custody, _) ->
-          each(entries, entry -> new TxStep.Told(entry.id(), Optional.of(peer), ""));
+          each(entries, entry -> new TxStep.Told(entry.id(), peer, ""));
       case Frame.Push(var entries, var custody) ->
-          each(entries, entry -> new TxStep.Pushed(entry.claimed(), peer, false));
+          each(entries, entry -> new TxStep.Pushed(entry.claimed(), peer));
       case Frame.Get(var ids) -> each(ids, id -> new TxStep.Asked(id, peer, ""));
       case Frame.Body(var id, var body) ->
           steps.add(new TxStep.Exchanged(id, What.SERVED, peer, ""));
@@ -212,7 +206,6 @@ public final class TxSteps {
   private static String via(Input input) {
     return switch (input) {
       case Input.FrameArrived(var link, Frame.Push push, var ours) -> "push";
-      case Input.Received(var from, Request.Post post, var replyTo) -> "post";
       case Input.Kept _, Input.Committed _ -> "chunks";
       default -> "get";
     };

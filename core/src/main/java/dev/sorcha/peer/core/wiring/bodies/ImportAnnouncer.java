@@ -39,7 +39,7 @@ final class ImportAnnouncer {
     }
   }
 
-  /** The polls and checks of those peers cause a batch often enough, so this needs no timer. */
+  /** The checks of those peers cause a batch often enough, so this needs no timer. */
   void onBatchEnded(Instant now) {
     if (waiting.isEmpty()) {
       return;

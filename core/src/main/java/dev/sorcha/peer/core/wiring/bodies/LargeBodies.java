@@ -89,7 +89,6 @@ public final class LargeBodies {
           transport == Protocol.REST
               ? new ChunkTransports.Way.Ranges(at)
               : new ChunkTransports.Way.Stream(at);
-      case Router.Route.Polled polled -> new ChunkTransports.Way.News();
       case Router.Route.None none -> new ChunkTransports.Way.None();
     };
   }
@@ -203,12 +202,6 @@ public final class LargeBodies {
     } else {
       server.onAsked(from, request, replyTo, gossip.holdings().serves(request.id()), out);
     }
-  }
-
-  /** A peer asks, in the answer to a poll, for chunks that this node should post to it. */
-  public void onAskedInNews(PeerId from, Frame.Large.AskPieces ask, Effects out) {
-    server.onAskedInNews(
-        from, ask.id(), ask.chunkIndexes(), gossip.holdings().serves(ask.id()), out);
   }
 
   /** Returns whether this was the last chunk of its body. */

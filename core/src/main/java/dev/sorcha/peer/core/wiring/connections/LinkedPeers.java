@@ -76,7 +76,7 @@ public final class LinkedPeers {
   }
 
   public void onStarted(Input.Started started, Instant now, Effects out) {
-    dialling.onStarted(now);
+    dialling.reconsider();
     directory.onStarted(started.bootstrap(), started.stored(), now, out);
     // The table on disk may be older than a ban.
     guard.bans(now).stream()
@@ -266,8 +266,9 @@ public final class LinkedPeers {
     if (reason == CloseReason.FULL || reason.isFault()) {
       directory.onTurnedAway(from, now, out);
     }
-    if (reason == CloseReason.FULL) {
-      dialling.onFull(from, now, out);
+    // A peer gives the same reason when it no longer needs a link that it has dialled.
+    if (reason == CloseReason.FULL && links.streams().dialledOf(link).isPresent()) {
+      directory.onFull(from);
     }
     if (reason == CloseReason.FULL || reason == CloseReason.DUPLICATE || reason.isFault()) {
       directory.redials().onRefused(from);
@@ -282,7 +283,7 @@ public final class LinkedPeers {
     switch (outcome) {
       case UNCHANGED -> {}
       case UP -> lifecycle.onUp(peer.get(), now, out);
-      case REROUTED -> lifecycle.transactions().onRerouted(peer.get(), true, out);
+      case REROUTED -> lifecycle.transactions().onRerouted(peer.get(), out);
       case RENEWED -> lifecycle.onRenewed(peer.get(), now, out);
       case DOWN -> lifecycle.onDown(peer.get(), "link closed", now, out);
       case FULL -> {

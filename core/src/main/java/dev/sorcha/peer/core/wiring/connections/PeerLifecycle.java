@@ -61,7 +61,6 @@ public final class PeerLifecycle implements MembershipControl.Connections {
   }
 
   void onUp(PeerId peer, Instant now, Effects out) {
-    // Polling peers accept lists of announcements, too.
     transactions.onUp(peer, !(links.route(peer) instanceof Router.Route.Unary));
     out.publish(new NodeEvent.PeerUp(peer, links.pathOf(peer), links.streams().isLinked(peer)));
     if (links.isLeaf(peer)) {

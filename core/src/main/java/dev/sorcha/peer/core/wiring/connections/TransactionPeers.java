@@ -54,11 +54,6 @@ public final class TransactionPeers {
     gossip.refetches().onPeerUp(peer, links.isLeaf(peer) || links.streams().speaksOurs(peer));
   }
 
-  /** Recent transactions to announce to a peer that has just become reachable. */
-  List<Announcement> recent() {
-    return gossip.recent(outbox::contains);
-  }
-
   void onOurs(PeerId peer, Instant now, Effects out) {
     updateRefetches(peer);
     if (!links.isLeaf(peer)) {
@@ -67,10 +62,10 @@ public final class TransactionPeers {
     catchUp.onOurs(peer, now, out);
   }
 
-  /** A reachable peer has changed its transport. */
-  void onRerouted(PeerId peer, boolean streams, Effects out) {
+  /** A reachable peer has got a stream in place of unary calls. */
+  void onRerouted(PeerId peer, Effects out) {
     updateRefetches(peer);
-    gossip.onTransportChanged(peer, streams);
+    gossip.onStreamOpened(peer);
     large.onTransportChanged(peer, out);
   }
 

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Handles peers without a stream. This node calls them, they call it, or they poll because it
- * cannot call them. {@link LinkedPeers} handles peers with a link.
+ * Handles peers without a stream. This node calls them, and they call it. {@link LinkedPeers}
+ * handles peers with a link.
  */
 public final class UnaryPeers {
 
@@ -87,13 +87,9 @@ public final class UnaryPeers {
     directory.onDialAnswered(directory.claimOf(peer).orElse(silent), address, now, out);
     dialling.rememberTransport(peer);
     LinkOutcome outcome = links.addUnary(peer, address, answered.transport());
-    if (outcome == LinkOutcome.UP || outcome == LinkOutcome.REROUTED) {
-      register(peer, address, now, out);
-    }
     if (outcome == LinkOutcome.UP) {
+      register(peer, address, now, out);
       lifecycle.onUp(peer, now, out);
-    } else if (outcome == LinkOutcome.REROUTED) {
-      lifecycle.transactions().onRerouted(peer, false, out);
     } else if (links.route(peer) instanceof Router.Route.None) {
       // All slots for unary peers are taken.
       directory.onTurnedAway(peer, now, out);
@@ -133,28 +129,6 @@ public final class UnaryPeers {
     return config.roles().registers()
         ? Optional.empty()
         : Optional.of("this node is not a bootstrap node: register with one");
-  }
-
-  /** A peer polls for news. The node answers even a peer that it cannot call. */
-  public void onPoll(
-      Caller from, Request.Poll poll, ReplyTo<Response> replyTo, Instant now, Effects out) {
-    if (guard.isBanned(from.id(), now) || dialling.isStopping()) {
-      out.respond(replyTo, new Response.News(poll, List.of(), List.of(), poll.after()));
-      return;
-    }
-    LinkOutcome outcome = links.onPoll(from.id(), poll, replyTo, now, out);
-    if (outcome == LinkOutcome.UP) {
-      lifecycle.onUp(from.id(), now, out);
-    } else if (outcome != LinkOutcome.FULL && poll.after() == 0) {
-      // The peer may have lost a stream a moment ago, and with it requests for bodies.
-      links.pollQueues().tell(from.id(), lifecycle.transactions().recent(), out);
-    }
-  }
-
-  public void onPollExpired(PeerId peer, long turn, Instant now, Effects out) {
-    if (links.pollQueues().onPollExpired(peer, turn, out) == LinkOutcome.DOWN) {
-      lifecycle.onDown(peer, "stopped polling", now, out);
-    }
   }
 
   /**
@@ -206,8 +180,6 @@ public final class UnaryPeers {
       links.ladder().forgetTransport(peer);
       dialling.rememberTransport(peer);
       lifecycle.cutOff(peer, CloseReason.FULL, "the peer has banned this node", now, out);
-    } else {
-      links.startPolling(peer, now, out);
     }
   }
 
@@ -237,8 +209,8 @@ public final class UnaryPeers {
         addressing.onPingFailed(to, failure, out);
         dialling.reconsider();
       }
-      case Request.Notify _, Request.Get _, Request.Post _, Request.OfChunks _ -> {}
-      case Request.Register _, Request.Poll _, Request.Removals _, Request.Statements _ -> {}
+      case Request.Notify _, Request.Get _, Request.OfChunks _ -> {}
+      case Request.Register _, Request.Removals _, Request.Statements _ -> {}
     }
     hangUp(to, out);
     // An unimplemented method is no failure: the peer answers, and may serve only transactions.

@@ -30,7 +30,6 @@ public final class Dialling {
   private final Candidates candidates;
   private final Links links;
   private final Guard guard;
-  private final Unlinked unlinked;
   private final Mesh mesh;
   private final HubChoice hubChoice;
   private final MembershipConfig membership;
@@ -49,16 +48,10 @@ public final class Dialling {
     this.candidates = directory.candidates();
     this.links = links;
     this.guard = guard;
-    this.unlinked = new Unlinked(links, directory);
     this.mesh = new Mesh(config.link(), config.self().id());
     this.membership = config.membership();
     this.self = config.self().id();
     this.isClosed = !config.pinsKeys();
-  }
-
-  public void onStarted(Instant now) {
-    unlinked.onStarted(now);
-    mayNeedDial = true;
   }
 
   public void onStopping() {
@@ -262,20 +255,6 @@ public final class Dialling {
         || guard.isBanned(peer, now)
         || (membership.isLeaf() && directory.isReadOnly(peer))
         || links.route(peer) instanceof Router.Route.Unary;
-  }
-
-  public void onDue(Instant now, Effects out) {
-    mayNeedDial = true;
-    if (!stopping) {
-      unlinked.onDialDue(now, out);
-    }
-  }
-
-  /** A peer refused a link because all its slots are taken. */
-  public void onFull(PeerId peer, Instant now, Effects out) {
-    if (!membership.isLeaf()) {
-      unlinked.onFull(peer, now, out);
-    }
   }
 
   public void onBootstrapDue(Instant now, Effects out) {

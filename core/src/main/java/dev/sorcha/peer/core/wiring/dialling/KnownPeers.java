@@ -182,15 +182,8 @@ public final class KnownPeers implements PeerSnapshot {
   public boolean cannotAcknowledge(PeerId peer) {
     return switch (links.route(peer)) {
       case Router.Route.Stream _ -> !links.streams().speaksOurs(peer);
-      case Router.Route.Polled _ -> true;
       case Router.Route.Unary _, Router.Route.None _ -> !confirming.getOrDefault(peer, true);
     };
-  }
-
-  /** Whether a peer polls, and has never shown that it can acknowledge in another way. */
-  public boolean onlyPolls(PeerId peer) {
-    return links.route(peer) instanceof Router.Route.Polled
-        && !confirming.getOrDefault(peer, false);
   }
 
   /**
@@ -199,7 +192,6 @@ public final class KnownPeers implements PeerSnapshot {
    */
   public boolean dependsOnAnnouncements(PeerId peer) {
     return switch (links.route(peer)) {
-      case Router.Route.Polled _ -> true;
       case Router.Route.Unary _ -> isMember(peer) || acknowledges(peer);
       case Router.Route.Stream _, Router.Route.None _ -> false;
     };

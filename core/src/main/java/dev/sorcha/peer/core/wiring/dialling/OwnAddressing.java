@@ -140,8 +140,6 @@ public final class OwnAddressing {
       }
       case Router.Route.Unary(var at, var transport) ->
           out.call(peer, at, new Request.Register(toldTo(at.host())));
-      // This node cannot call the peer. The next registration brings the address.
-      case Router.Route.Polled polled -> {}
       case Router.Route.None none -> {}
     }
   }

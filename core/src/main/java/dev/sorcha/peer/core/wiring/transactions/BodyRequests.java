@@ -116,9 +116,4 @@ public record BodyRequests(
       incoming.onGetFailed(from, id, isRefusal, out);
     }
   }
-
-  /** Whether a posted body is an expected answer, which does not count against the peer's limit. */
-  boolean isAnswer(PeerId from, TxId id) {
-    return waits(Requester.GOSSIP, from, id) || refills.isAsked(from, id);
-  }
 }

@@ -9,13 +9,10 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Offence;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.Request;
-import dev.sorcha.peer.core.boundary.Response;
-import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.fallback.Refetches;
 import dev.sorcha.peer.core.gossip.BodyVerdict;
 import dev.sorcha.peer.core.gossip.Gossip;
-import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -25,11 +22,9 @@ import dev.sorcha.peer.core.reconcile.Reconcile;
 import dev.sorcha.peer.core.transfer.Transfers;
 import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import dev.sorcha.peer.core.wiring.catchup.CatchUp;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Handles transactions of peers: {@link Gossip} fetches and spreads them, {@link LargeBodies}
@@ -38,30 +33,20 @@ import java.util.Optional;
  */
 public final class IncomingTransactions {
 
-  private final Links links;
   private final Gossip gossip;
   private final LargeBodies large;
   private final Outbox outbox;
   private final CatchUp catchUp;
   private final Senders senders;
-  private final PolledBacklogs polled;
   private final Reconcile reconcile;
 
   public IncomingTransactions(
-      Links links,
-      Gossip gossip,
-      LargeBodies large,
-      Outbox outbox,
-      CatchUp catchUp,
-      Senders senders,
-      PolledBacklogs polled) {
-    this.links = links;
+      Gossip gossip, LargeBodies large, Outbox outbox, CatchUp catchUp, Senders senders) {
     this.gossip = gossip;
     this.large = large;
     this.outbox = outbox;
     this.catchUp = catchUp;
     this.senders = senders;
-    this.polled = polled;
     this.reconcile = catchUp.reconcile();
   }
 
@@ -115,44 +100,11 @@ public final class IncomingTransactions {
   void onBody(PeerId from, TxId claimed, Transaction transaction, Instant now, Effects out) {
     boolean isUnasked = gossip.bodies().isUnasked(from, claimed, transaction);
     boolean isTaken = isUnasked && senders.takeUnaskedBody(from, now, out).isEmpty();
-    onBody(from, claimed, transaction, isTaken, now, out);
-  }
-
-  /**
-   * A peer posts a body. Beyond its limit the body counts as an announcement, unless this node
-   * could not fetch it: then the peer must wait.
-   */
-  Response onPost(PeerId from, Request.Post post, Instant now, Effects out) {
-    boolean isUnasked = gossip.bodies().isUnasked(from, post.id(), post.body());
-    Optional<Duration> wait =
-        isUnasked ? senders.takeUnaskedBody(from, now, out) : Optional.empty();
-    if (wait.isPresent() && links.route(from) instanceof Router.Route.None) {
-      return new Response.Later(post, wait.get());
-    }
-    boolean isTaken = isUnasked && wait.isEmpty();
-    return new Response.Posted(post, onBody(from, post.id(), post.body(), isTaken, now, out));
-  }
-
-  /**
-   * @param isTaken whether to take a body that nobody asked for
-   * @return whether the bytes match the claimed ID and the node has them
-   */
-  private boolean onBody(
-      PeerId from,
-      TxId claimed,
-      Transaction transaction,
-      boolean isTaken,
-      Instant now,
-      Effects out) {
     BodyVerdict verdict =
         isTaken
             ? gossip.bodies().onUnasked(from, transaction, now, out)
             : gossip.onBody(from, claimed, transaction, now, out);
     onVerdict(verdict, from, claimed, transaction, now, out);
-    return switch (verdict) {
-      case NEW, UNASKED, DUPLICATE -> true;
-      case UNSOLICITED, WRONG_BYTES -> false;
-    };
   }
 
   public void onPush(
@@ -303,16 +255,6 @@ public final class IncomingTransactions {
     for (Transfers.Fault fault : faults) {
       senders.onOffence(fault.peer(), Offence.WRONG_BYTES, fault.detail(), now, out);
     }
-  }
-
-  public void onNews(PeerId from, Response.News news, Instant now, Effects out) {
-    if (!senders.isReadOnly(from)) {
-      polled.onNews(from, news, out);
-    }
-    onAnnounce(from, news.entries(), false, now, out);
-    gossip.server().onGet(from, news.wanted(), out);
-    news.parts().forEach(ask -> large.onAskedInNews(from, ask, out));
-    links.onNews(from, news, now, out);
   }
 
   /** Announcements of this peer, or to it, were dropped at a limit. */

@@ -224,14 +224,7 @@ public final class Submissions {
                 it -> links.route(it) instanceof Router.Route.Stream || knownPeers.acknowledges(it))
             .toList();
     for (Outbox.Reannouncement reannouncement : outbox.custody().onDue(linkedPeers, now, out)) {
-      TxId id = reannouncement.what().id();
-      for (PeerId peer : reannouncement.peers()) {
-        if (knownPeers.onlyPolls(peer) && outbox.custody().hasUncountedFetch(peer, id, false)) {
-          outbox.custody().onStored(peer, id, now, out);
-        } else {
-          gossip.onReminderDue(reannouncement.what(), peer);
-        }
-      }
+      reannouncement.peers().forEach(peer -> gossip.onReminderDue(reannouncement.what(), peer));
     }
   }
 

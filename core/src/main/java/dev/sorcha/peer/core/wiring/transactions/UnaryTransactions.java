@@ -8,51 +8,33 @@ import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.Outbox;
-import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Answers the unary calls in which peers announce, request and post transactions. */
+/** Answers the unary calls in which peers announce and request transactions. */
 public final class UnaryTransactions {
 
   private final Gossip gossip;
-  private final LargeBodies large;
   private final Outbox outbox;
-  private final BodyRequests requests;
   private final Submissions submissions;
-  private final IncomingTransactions incoming;
   private final Senders senders;
 
-  public UnaryTransactions(
-      Gossip gossip,
-      LargeBodies large,
-      Outbox outbox,
-      BodyRequests requests,
-      Submissions submissions,
-      IncomingTransactions incoming,
-      Senders senders) {
+  public UnaryTransactions(Gossip gossip, Outbox outbox, Submissions submissions, Senders senders) {
     this.gossip = gossip;
-    this.large = large;
     this.outbox = outbox;
-    this.requests = requests;
     this.submissions = submissions;
-    this.incoming = incoming;
     this.senders = senders;
   }
 
   /**
-   * Counts a call, unless this node has asked for it. Returns the time until another try, if the
-   * peer is at a limit.
+   * Counts a call, unless it is part of another. Returns the time until another try, if the peer is
+   * at a limit.
    */
   public Optional<Duration> mustWait(PeerId from, Request request, Instant now, Effects out) {
-    boolean isAnswer =
-        (request instanceof Request.Post post && requests.isAnswer(from, post.id()))
-            || (request instanceof Request.PostPart part
-                && large.transfers().isAsked(from, part.id()));
     boolean isCounted = request instanceof Request.Stream stream && stream.isForGet();
-    return isAnswer || isCounted ? Optional.empty() : senders.takeCall(from, request, now, out);
+    return isCounted ? Optional.empty() : senders.takeCall(from, request, now, out);
   }
 
   /**
@@ -89,27 +71,6 @@ public final class UnaryTransactions {
       out.respond(replyTo, new Response.NotFound(get));
     } else if (gossip.server().onGet(from, get, replyTo, out)) {
       submissions.onFetchedByCall(from, get.id(), now, out);
-    }
-  }
-
-  public void onPost(
-      PeerId from, Request.Post post, ReplyTo<Response> replyTo, Instant now, Effects out) {
-    boolean isBanned = senders.isBanned(from, now);
-    if (!isBanned && requests.takesRefill(from, post.id(), post.body(), now, out)) {
-      out.respond(replyTo, new Response.Posted(post, true));
-    } else if (isBanned || senders.isReadOnly(from)) {
-      out.respond(replyTo, new Response.Posted(post, false));
-    } else {
-      out.respond(replyTo, incoming.onPost(from, post, now, out));
-    }
-  }
-
-  public void onPostPart(
-      PeerId from, Request.PostPart part, ReplyTo<Response> replyTo, Instant now, Effects out) {
-    boolean isTaken = !senders.isBanned(from, now);
-    out.respond(replyTo, new Response.PartPosted(part, isTaken));
-    if (isTaken) {
-      incoming.onPart(from, part, part.chunkIndex(), part.chunk(), now, out);
     }
   }
 }

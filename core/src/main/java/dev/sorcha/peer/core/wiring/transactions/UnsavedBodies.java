@@ -61,9 +61,6 @@ final class UnsavedBodies {
   }
 
   private boolean isReachedWithoutStream(PeerId peer) {
-    return switch (routes.route(peer)) {
-      case Router.Route.Unary _, Router.Route.Polled _ -> true;
-      case Router.Route.Stream _, Router.Route.None _ -> false;
-    };
+    return routes.route(peer) instanceof Router.Route.Unary;
   }
 }

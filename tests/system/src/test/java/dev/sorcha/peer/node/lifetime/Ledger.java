@@ -267,11 +267,6 @@ final class Ledger {
     }
   }
 
-  /** A node that polls cannot acknowledge, so its fetch counts, as the guarantees say. */
-  void fetchedByPoller(Node poller, Node from, TxId id) {
-    tracked(id).acknowledgementsTo(from).put(poller.id, simulation.nanos());
-  }
-
   /** A submitter that has waited for copies gets its answer. */
   void copiesReported(Node node, Tracked tracked, Report.Copies copies) {
     if ((copies.reached() && copies.peers().isEmpty())

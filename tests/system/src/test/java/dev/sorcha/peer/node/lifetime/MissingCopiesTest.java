@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Change;
-import dev.sorcha.peer.core.model.Protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -30,22 +29,6 @@ final class MissingCopiesTest {
       world.simulation.run(Duration.ofMillis(10));
 
       world.ledger.acknowledged(holder, sender, tracked.id());
-    });
-  }
-
-  @Test
-  void fetchOfANodeThatPollsCountsAsItsCopy() {
-    Script.check(script -> {
-      Node sender = script.start();
-      script.lifetime.world.network.refusesDial =
-          (node, dial) -> node == sender || dial.opensLink() || dial.transport() != Protocol.REST;
-      script.start();
-      script.pass(Script.EXCHANGE);
-
-      script.submit(sender, 1);
-      script.pass(Script.EXCHANGE);
-
-      script.expectEmptyOutbox(sender);
     });
   }
 

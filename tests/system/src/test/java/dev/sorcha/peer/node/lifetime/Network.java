@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,9 +42,6 @@ final class Network {
   /** The time between two reports to the cores about the bytes on a thin line. */
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
-  /** A poller counts as gone this long after the start of its last poll. */
-  private static final Duration POLLER_TIMEOUT = Duration.ofSeconds(25 + 60);
-
   private static final int MEMBERS_FRAME_BYTES = 500;
   private static final int LONG_PAGE_RECORDS = 200;
 
@@ -55,9 +51,6 @@ final class Network {
 
   /** Lets a script watch the frames that each node sends. */
   BiConsumer<Node, Frame> onSent = (_, _) -> {};
-
-  /** Lets a script refuse some of the dials of a node. */
-  BiPredicate<Node, Effect.Dial> refusesDial = (_, _) -> false;
 
   private final Tunnels tunnels;
   private final ThinLine uplink;
@@ -360,9 +353,6 @@ final class Network {
 
   private final class Transport implements PeerTransport {
 
-    /** When this run last polled each peer. */
-    private final Map<NodeRun, Long> polledAt = new LinkedHashMap<>();
-
     private final NodeRun run;
 
     Transport(NodeRun run) {
@@ -425,12 +415,6 @@ final class Network {
     public void dial(Effect.Dial dial) {
       PeerAddress address = dial.address();
       Protocol rung = dial.transport();
-      if (refusesDial.test(run.node, dial)) {
-        Failure refusal = new Failure(Failure.Kind.UNIMPLEMENTED, "not offered");
-        var failed = new Input.DialFailed(address, rung, DialStage.TALK, Optional.empty(), refusal);
-        run.after(latency(), () -> run.mailbox.put(failed));
-        return;
-      }
       connect(
           address,
           dial.expected(),
@@ -573,7 +557,6 @@ final class Network {
           Optional.of(to),
           rung,
           peer -> {
-            notePolling(peer, request);
             Caller caller = new Caller(run.node.id, run.node.address.host());
             CompletableFuture<Response> answer =
                 peer.mailbox.ask(reply -> new Input.Received(caller, request, reply));
@@ -594,19 +577,6 @@ final class Network {
       if (response instanceof Response.Ack ack && ack.durable().orElse(false)) {
         world.ledger.acknowledged(peer.node, run.node, ack.request().announcement().id());
       }
-    }
-
-    private void notePolling(NodeRun peer, Request request) {
-      if (request instanceof Request.Poll) {
-        polledAt.put(peer, world.simulation.nanos());
-      } else if (request instanceof Request.Get get && isPolling(peer)) {
-        world.ledger.fetchedByPoller(run.node, peer.node, get.id());
-      }
-    }
-
-    private boolean isPolling(NodeRun peer) {
-      Long at = polledAt.get(peer);
-      return at != null && world.simulation.since(at).compareTo(POLLER_TIMEOUT) < 0;
     }
 
     @Override

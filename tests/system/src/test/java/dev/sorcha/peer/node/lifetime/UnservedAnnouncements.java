@@ -4,7 +4,6 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Request;
-import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -43,8 +42,6 @@ final class UnservedAnnouncements {
   void stepped(NodeRun run, Input input, List<Effect> effects) {
     if (input instanceof Input.Received(var from, Request.Notify(var what), _)) {
       onAnnounced(run.node, from.id(), what.id());
-    } else if (input instanceof Input.Answered(var from, Response.News news)) {
-      news.entries().forEach(it -> onAnnounced(run.node, from, it.id()));
     }
     for (Effect effect : effects) {
       if (effect instanceof Effect.Publish(NodeEvent.TransactionsMissed report)

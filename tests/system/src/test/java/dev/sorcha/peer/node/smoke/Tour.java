@@ -365,7 +365,6 @@ final class Tour implements AutoCloseable {
           200 GET  /api/v1/peers/removals
           200 POST /api/v1/transactions/notify  {"transactionHash":"$HASH","transactionSize":5}
           200 POST /api/v1/peers/statements     {}
-          200 GET  /api/v1/transactions/announcements
           200 GET  /api/v1/transactions/$HASH
           """);
       grpc.call(

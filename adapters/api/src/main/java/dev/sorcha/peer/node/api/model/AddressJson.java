@@ -52,7 +52,8 @@ public final class AddressJson {
    * @param path the transport, as in the list of peers
    * @param carrier direct, proxy, websocket or websocket+proxy; empty if the peer has dialled
    * @param fix what would improve the route, or empty
-   * @param linked whether the peer has a stream, which the paths rest and polled may carry too
+   * @param linked whether the peer has a stream, which the path rest may carry too, and polled
+   *     always does
    */
   public record PeerConnection(
       String peer, String path, String carrier, String words, String fix, boolean linked) {

@@ -93,7 +93,8 @@ public final class PeerJson {
    * @param status the word that commands and the dashboard show: online, slow, silent, failing,
    *     gone, left or unverified
    * @param displayName what a member calls itself, or empty; show it only beside the name
-   * @param linked whether the peer has a stream, which the paths rest and polled may carry too
+   * @param linked whether the peer has a stream, which the path rest may carry too, and polled
+   *     always does
    */
   public record Peer(
       String id,

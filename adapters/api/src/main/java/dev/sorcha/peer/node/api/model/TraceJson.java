@@ -45,7 +45,7 @@ public record TraceJson(
   /**
    * Arrival of the transaction.
    *
-   * @param how submitted, pushed, asked or posted
+   * @param how submitted, pushed or asked
    * @param from sending peer, or null
    * @param firstHeard time of the first announcement or copy
    */
@@ -99,9 +99,6 @@ public record TraceJson(
       boolean before = !step.at().isAfter(arrived.at()) && step.peer().equals(arrived.peer());
       if (before && step.what() == Trail.What.ASKED) {
         return "asked";
-      }
-      if (before && step.detail().equals("posted")) {
-        return "posted";
       }
     }
     return "pushed";

@@ -113,7 +113,8 @@ final class SuccessCriteriaTest {
             bootstraps,
             List.of(),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            0);
     return new NodeStatus(
         ApiSamples.SELF,
         state,

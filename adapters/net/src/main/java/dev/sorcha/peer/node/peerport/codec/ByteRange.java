@@ -16,8 +16,6 @@ import java.util.regex.Pattern;
 public record ByteRange(int place, int sizeBytes, int length) {
 
   private static final Pattern RANGE = Pattern.compile("bytes=([0-9]{1,9})-([0-9]{0,9})");
-  private static final Pattern CONTENT =
-      Pattern.compile("bytes ([0-9]{1,9})-([0-9]{1,9})/([0-9]{1,9})");
 
   public static ByteRange of(int place, int sizeBytes) {
     return new ByteRange(place, sizeBytes, Chunk.SIZE);
@@ -41,34 +39,6 @@ public record ByteRange(int place, int sizeBytes, int length) {
     return Optional.of(new ByteRange(from / Chunk.SIZE, 0, length));
   }
 
-  /** Reads a {@code Content-Range} header. */
-  public static ByteRange ofContent(String header, int length) throws MalformedMessageException {
-    Matcher parts = CONTENT.matcher(header);
-    if (!parts.matches()) {
-      throw new MalformedMessageException(
-          "content-range: '" + header + "' (expected: bytes FROM-TO/SIZE)");
-    }
-    ByteRange read =
-        of(place("content-range", header, parts.group(1)), Integer.parseInt(parts.group(3)));
-    if (length < 1
-        || read.last() != Integer.parseInt(parts.group(2))
-        || read.last() - read.first() + 1 != length) {
-      throw new MalformedMessageException(
-          "content-range: '" + header + "' with " + length + " bytes (expected: one chunk)");
-    }
-    return read;
-  }
-
-  private static int place(String name, String header, String first)
-      throws MalformedMessageException {
-    int from = Integer.parseInt(first);
-    if (!isPlace(from)) {
-      throw new MalformedMessageException(
-          name + ": '" + header + "' (expected: begins at a multiple of " + Chunk.SIZE + ")");
-    }
-    return from / Chunk.SIZE;
-  }
-
   private static boolean isPlace(int from) {
     return from % Chunk.SIZE == 0 && from / Chunk.SIZE < Frame.Large.MAX_BODY_CHUNKS;
   }
@@ -84,11 +54,6 @@ public record ByteRange(int place, int sizeBytes, int length) {
   /** As a {@code Range} header. */
   public String range() {
     return "bytes=" + first() + "-" + last();
-  }
-
-  /** As a {@code Content-Range} header. */
-  public String contentRange() {
-    return contentRange(place, last() - first() + 1, sizeBytes);
   }
 
   /** A {@code Content-Range} header for this many bytes from the beginning of a chunk. */

@@ -94,7 +94,7 @@ public final class LargeCodec {
     }
   }
 
-  public static void requirePlace(int place) throws MalformedMessageException {
+  private static void requirePlace(int place) throws MalformedMessageException {
     FieldRange.within("place", place, 0, Large.MAX_BODY_CHUNKS - 1);
   }
 }

@@ -2,10 +2,8 @@ package dev.sorcha.peer.node.peerport.rest;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.DialStage;
 import dev.sorcha.peer.core.boundary.Failure;
-import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
@@ -15,7 +13,6 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.CallTimeouts;
 import dev.sorcha.peer.node.peerport.FailedDial;
@@ -28,8 +25,6 @@ import dev.sorcha.peer.node.peerport.Statuses;
 import dev.sorcha.peer.node.peerport.Traffic;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.peerport.carrier.Connector;
-import dev.sorcha.peer.node.peerport.codec.ByteRange;
-import dev.sorcha.peer.node.peerport.codec.FieldRange;
 import dev.sorcha.peer.node.peerport.codec.LargeCodec;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import dev.sorcha.peer.node.peerport.codec.MembersCodec;
@@ -46,15 +41,10 @@ import dev.sorcha.peer.wire.discovery.RegisterPeerRequest;
 import dev.sorcha.peer.wire.discovery.RegisterPeerResponse;
 import dev.sorcha.peer.wire.membership.RemovalList;
 import dev.sorcha.peer.wire.membership.SyncResponse;
-import dev.sorcha.peer.wire.rest.News;
-import dev.sorcha.peer.wire.rest.PostAck;
-import dev.sorcha.peer.wire.rest.WantedParts;
 import dev.sorcha.peer.wire.transaction.NotificationAck;
-import dev.sorcha.peer.wire.transaction.TransactionNotification;
 import dev.sorcha.peer.wire.transaction.TransactionResponse;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -69,9 +59,6 @@ import javax.net.ssl.SSLException;
  * loses its connections. One event loop, which all nodes of a process share, owns everything.
  */
 public final class RestCalls {
-
-  /** Time for a long poll: peers hold it for 25 s, plus the time on the way. */
-  private static final long POLL_MILLIS = 40_000;
 
   /** Creates its thread when the first node of the process needs it. */
   private static final class Shared {
@@ -329,7 +316,7 @@ public final class RestCalls {
   private RestExchange exchange(PeerId to, Request request, Request sent) {
     return new RestExchange(
         message(sent),
-        request instanceof Request.Poll ? POLL_MILLIS : timeouts.millisFor(request),
+        timeouts.millisFor(request),
         (status, content) -> answered(to, request, status, content),
         why -> inbox.put(failure(to, request, why)));
   }
@@ -362,23 +349,6 @@ public final class RestCalls {
               RestRoutes.REMOVALS + "?digest=" + digest + "&from=" + from, RestAnswer.JSON);
       case Request.Statements call ->
           RestExchange.Message.post(RestRoutes.STATEMENTS, RestJson.of(MembersCodec.encode(call)));
-      case Request.Poll(var after) ->
-          RestExchange.Message.get(RestRoutes.NEWS + "?after=" + after, RestAnswer.JSON);
-      case Request.Post(var id, var body) ->
-          new RestExchange.Message(
-              "POST",
-              RestRoutes.TRANSACTIONS + id.hex(),
-              RestAnswer.OCTETS,
-              OriginalMessages.bytes(body),
-              RestAnswer.JSON);
-      case Request.PostPart(var id, var place, var size, var chunk) ->
-          new RestExchange.Message(
-                  "POST",
-                  RestRoutes.TRANSACTIONS + id.hex(),
-                  RestAnswer.OCTETS,
-                  UnsafeByteOperations.unsafeWrap(chunk.buffer()),
-                  RestAnswer.JSON)
-              .with("content-range", ByteRange.of(place, size).contentRange());
       case Request.Get _, Request.GetPart _, Request.Stream _ ->
           throw new IllegalArgumentException("a request for RestFetch: " + request);
     };
@@ -443,62 +413,15 @@ public final class RestCalls {
           OriginalMessages.ack(
               notify, RestJson.read(content, NotificationAck.newBuilder()).build());
       case Request.Get get -> found(get, bytes);
-      case Request.PostPart part ->
-          new Response.PartPosted(part, RestJson.read(content, PostAck.newBuilder()).getTaken());
       case Request.GetPart _, Request.Stream _ ->
           throw new MalformedMessageException("whole body instead of the requested range");
-      case Request.Poll poll -> news(poll, content);
       case Request.Removals asked ->
           MembersCodec.removals(
               asked, RestJson.read(content, RemovalList.newBuilder()).build(), rules);
       case Request.Statements call ->
           MembersCodec.decode(
               call, RestJson.read(content, SyncResponse.newBuilder()).build(), rules);
-      case Request.Post post ->
-          new Response.Posted(post, RestJson.read(content, PostAck.newBuilder()).getTaken());
     };
-  }
-
-  private static Response news(Request.Poll poll, ByteString content)
-      throws MalformedMessageException {
-    // A legacy peer takes the path for a hash, and may answer with a TransactionResponse.
-    if (!content.toStringUtf8().contains("\"next\"")) {
-      throw new MalformedMessageException("news: the field 'next' is missing");
-    }
-    var message = RestJson.read(content, News.newBuilder()).build();
-    if (message.getAnnouncementsCount() > Frame.MAX_ANNOUNCED
-        || message.getWantedCount() > Frame.MAX_ASKED) {
-      throw new MalformedMessageException(
-          "news: "
-              + message.getAnnouncementsCount()
-              + ", "
-              + message.getWantedCount()
-              + " (expected: <= 1000, <= 256)");
-    }
-    List<Announcement> entries = new ArrayList<>();
-    for (TransactionNotification entry : message.getAnnouncementsList()) {
-      entries.add(OriginalMessages.announcement(entry));
-    }
-    List<TxId> wanted = new ArrayList<>();
-    for (String hash : message.getWantedList()) {
-      wanted.add(OriginalMessages.hash(hash));
-    }
-    return new Response.News(poll, entries, wanted, parts(message), message.getNext());
-  }
-
-  private static List<Frame.Large.AskPieces> parts(News message) throws MalformedMessageException {
-    FieldRange.atMost("parts", message.getPartsCount(), Frame.Large.MAX_CHUNKS);
-    List<Frame.Large.AskPieces> parts = new ArrayList<>();
-    for (WantedParts wanted : message.getPartsList()) {
-      FieldRange.atMost("places", wanted.getPlacesCount(), Frame.Large.MAX_CHUNKS);
-      for (int place : wanted.getPlacesList()) {
-        LargeCodec.requirePlace(place);
-      }
-      parts.add(
-          new Frame.Large.AskPieces(
-              OriginalMessages.hash(wanted.getHash()), wanted.getPlacesList()));
-    }
-    return parts;
   }
 
   /** Reads a body: octets, or the JSON of a legacy peer. */

@@ -90,9 +90,6 @@ public final class RestHandler extends ChannelDuplexHandler {
 
   private boolean ending;
 
-  /** Whether the core holds the current request until it has news. */
-  private boolean holding;
-
   private RestHandler(
       RestRoutes routes,
       Caller caller,
@@ -236,7 +233,6 @@ public final class RestHandler extends ChannelDuplexHandler {
       answer(context, RestAnswer.problem(400, "Bad Request", bad.detail()), false);
       return;
     }
-    holding = request.uri().startsWith(RestRoutes.NEWS);
     boolean gzip =
         compress
             && Gzip.isAccepted(
@@ -254,12 +250,11 @@ public final class RestHandler extends ChannelDuplexHandler {
       throws MalformedMessageException {
     byte[] content =
         Gzip.decoded(ByteBufUtil.getBytes(request.content()), encoding, limits.contentBytes());
-    boolean post = request.method().equals(HttpMethod.POST);
     return RestRequest.of(
         request.method().name(),
         request.uri(),
         request.headers().get(HttpHeaderNames.ACCEPT, ""),
-        request.headers().get(post ? HttpHeaderNames.CONTENT_RANGE : HttpHeaderNames.RANGE, ""),
+        request.headers().get(HttpHeaderNames.RANGE, ""),
         UnsafeByteOperations.unsafeWrap(content));
   }
 
@@ -363,7 +358,7 @@ public final class RestHandler extends ChannelDuplexHandler {
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     ending = true;
-    if (busy && !holding) {
+    if (busy) {
       var _ =
           context
               .channel()

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLException;
  */
 final class RestPool implements RestConnection.Owner {
 
-  /** Most connections to one peer: three for calls, and one for a long poll. A guess. */
+  /** Most connections to one peer. A guess. */
   private static final int MAX_CONNECTIONS = 4;
 
   /** Opens a connection. */

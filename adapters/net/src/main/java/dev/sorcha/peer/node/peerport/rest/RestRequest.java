@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param path decoded
  * @param query the values of each parameter
  * @param accept the Accept header
- * @param range the Range header of a GET or Content-Range of a POST; empty if absent
+ * @param range the Range header; empty if absent
  */
 record RestRequest(
     String method,

@@ -4,12 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.sorcha.peer.core.boundary.Caller;
-import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Chunk;
-import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.FailedAnswers;
@@ -25,9 +23,6 @@ import dev.sorcha.peer.wire.discovery.PeerInfo;
 import dev.sorcha.peer.wire.discovery.RegisterPeerRequest;
 import dev.sorcha.peer.wire.discovery.RegisterPeerResponse;
 import dev.sorcha.peer.wire.membership.SyncRequest;
-import dev.sorcha.peer.wire.rest.News;
-import dev.sorcha.peer.wire.rest.PostAck;
-import dev.sorcha.peer.wire.rest.WantedParts;
 import dev.sorcha.peer.wire.transaction.TransactionNotification;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +41,6 @@ public final class RestRoutes {
   static final String PING = "/api/v1/peers/ping";
   static final String NOTIFY = "/api/v1/transactions/notify";
   public static final String TRANSACTIONS = "/api/v1/transactions/";
-
-  /** A route of this program, like posting a body. */
-  static final String NEWS = "/api/v1/transactions/announcements";
 
   /** Removals of members in a private network. */
   static final String REMOVALS = "/api/v1/peers/removals";
@@ -164,10 +156,10 @@ public final class RestRoutes {
   private static List<String> methodsOf(String path) {
     return switch (path) {
       case REGISTER, NOTIFY, STATEMENTS -> List.of("POST");
-      case LIST, PING, NEWS, REMOVALS -> List.of("GET");
+      case LIST, PING, REMOVALS -> List.of("GET");
       default ->
           path.startsWith(TRANSACTIONS) && path.length() > TRANSACTIONS.length()
-              ? List.of("GET", "POST")
+              ? List.of("GET")
               : List.of();
     };
   }
@@ -194,7 +186,6 @@ public final class RestRoutes {
         OriginalMessages.requireSender(message.getSenderPeerId(), caller.id());
         yield new Request.Notify(OriginalMessages.announcement(message));
       }
-      case NEWS -> new Request.Poll(position(http, "after"));
       case REMOVALS -> new Request.Removals(position(http, "digest"), number(http, "from"));
       case STATEMENTS ->
           MembersCodec.decode(
@@ -202,7 +193,7 @@ public final class RestRoutes {
       default -> {
         OriginalMessages.requireSender(http.parameter("requestingPeerId").orElse(""), caller.id());
         TxId id = OriginalMessages.hash(http.path().substring(TRANSACTIONS.length()));
-        yield http.method().equals("POST") ? posted(id, http) : asked(id, http);
+        yield asked(id, http);
       }
     };
   }
@@ -220,15 +211,6 @@ public final class RestRoutes {
     return ByteRange.ofRange(http.range())
         .<Request>map(range -> new Request.GetPart(id, range.place(), 0))
         .orElseGet(() -> new Request.Get(id));
-  }
-
-  private static Request posted(TxId id, RestRequest http) throws MalformedMessageException {
-    if (http.range().isEmpty()) {
-      return new Request.Post(id, Transaction.owning(http.content().toByteArray()));
-    }
-    ByteRange range = ByteRange.ofContent(http.range(), http.content().size());
-    Chunk chunk = Chunk.of(http.content().toByteArray());
-    return new Request.PostPart(id, range.place(), range.sizeBytes(), chunk);
   }
 
   private static int number(RestRequest http, String name) throws MalformedMessageException {
@@ -271,30 +253,11 @@ public final class RestRoutes {
           RestAnswer.problem(404, "Not Found", "this node cannot serve this chunk");
       case Response.Contents contents ->
           RestAnswer.problem(404, "Not Found", "ask for a range of bytes");
-      case Response.PartPosted(var part, var taken) ->
-          json(PostAck.newBuilder().setTaken(taken).build());
-      case Response.News(var poll, var entries, var wanted, var parts, var next) ->
-          json(
-              News.newBuilder()
-                  .addAllAnnouncements(entries.stream().map(messages::notification).toList())
-                  .addAllWanted(wanted.stream().map(TxId::base64).toList())
-                  .addAllParts(parts.stream().map(RestRoutes::wanted).toList())
-                  .setNext(next)
-                  .build());
       case Response.Removals answer -> json(MembersCodec.list(answer));
       case Response.Statements answer -> json(MembersCodec.encode(answer));
       case Response.Later(_, var pause) -> atLimit(pause);
-      case Response.Posted(var post, var taken) ->
-          json(PostAck.newBuilder().setTaken(taken).build());
       case Response.Pong pong -> json(messages.pong(pong));
     };
-  }
-
-  private static WantedParts wanted(Frame.Large.AskPieces ask) {
-    return WantedParts.newBuilder()
-        .setHash(ask.id().base64())
-        .addAllPlaces(ask.chunkIndexes())
-        .build();
   }
 
   private static RestAnswer json(Message message) {

@@ -231,8 +231,7 @@ public final class UnaryCalls {
                       .build(),
                   new ChunkReader(
                       target.peer(), stream, inbox, why -> dropIfLost(target, channel, why)));
-      case Request.GetPart _, Request.PostPart _, Request.Poll _, Request.Post _ ->
-          notOfGrpc(target, request);
+      case Request.GetPart _ -> notOfGrpc(target, request);
       case Request.Removals asked ->
           PeerMembershipGrpc.newStub(channel)
               .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)

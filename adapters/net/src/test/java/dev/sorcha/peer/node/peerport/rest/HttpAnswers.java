@@ -14,19 +14,11 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.peerport.codec.JsonBodyDecoder;
 import dev.sorcha.peer.node.peerport.codec.LinkMessages;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
-import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
-import dev.sorcha.peer.node.peerport.codec.RestJson;
 import dev.sorcha.peer.node.tls.NoRules;
 import dev.sorcha.peer.support.FuzzTarget;
-import dev.sorcha.peer.wire.rest.News;
-import dev.sorcha.peer.wire.rest.WantedParts;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -51,24 +43,11 @@ public final class HttpAnswers implements FuzzTarget {
           new Request.Notify(new Announcement(BODY.id(), 3)),
           new Request.Get(BODY.id()),
           new Request.GetPart(BODY.id(), 1, 70_000),
-          new Request.PostPart(BODY.id(), 0, 3, Chunk.of(BODY.bytes())),
-          new Request.Poll(0),
-          new Request.Post(BODY.id(), BODY),
           new Request.Removals(0, 0),
           new Replication().firstCall());
 
   @Override
   public List<byte[]> examples() {
-    OriginalMessages messages = new OriginalMessages(PEER, InstantSource.fixed(Instant.EPOCH));
-    String id = BODY.id().base64();
-    ByteString news =
-        RestJson.of(
-            News.newBuilder()
-                .addAnnouncements(messages.notification(new Announcement(BODY.id(), 3)))
-                .addWanted(id)
-                .addParts(WantedParts.newBuilder().setHash(id).addPlaces(2))
-                .setNext(9)
-                .build());
     return List.of(
         example(0, 0, "{\"success\":true,\"message\":\"welcome\"}"),
         example(1, 0, "{\"peers\":[{\"peerId\":\"node-7\",\"address\":\"::1\",\"port\":1}]}"),
@@ -76,9 +55,7 @@ public final class HttpAnswers implements FuzzTarget {
         example(3, 0, "{\"alreadyKnown\":true}"),
         example(4, 0, "{\"found\":true,\"transactionData\":\"AQID\"}"),
         example(5, 1, "x".repeat(70_000 - Chunk.SIZE)),
-        example(7, 0, news.toStringUtf8()),
-        example(8, 0, "{\"taken\":true}"),
-        example(9, 0, "{\"signed\":[]}"),
+        example(6, 0, "{\"signed\":[]}"),
         example(1, 3, "{\"detail\":\"overload\"}"));
   }
 
@@ -126,12 +103,6 @@ public final class HttpAnswers implements FuzzTarget {
       }
       // The core compares the size with the announced one.
       case Response.Part part -> assertThat(part.chunk().size()).isBetween(1, Chunk.SIZE);
-      case Response.News news -> {
-        List<TxId> wanted = new ArrayList<>(news.wanted());
-        assertThat(wanted).hasSizeLessThanOrEqualTo(Frame.MAX_ASKED);
-        assertThat(news.entries()).hasSizeLessThanOrEqualTo(Frame.MAX_ANNOUNCED);
-        assertThat(news.entries()).allSatisfy(one -> assertThat(one.sizeBytes()).isNotNegative());
-      }
       default -> {}
     }
   }

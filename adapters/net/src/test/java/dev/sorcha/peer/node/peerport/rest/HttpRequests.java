@@ -106,15 +106,6 @@ public final class HttpRequests implements FuzzTarget {
         assertThat(part.chunkIndex()).isBetween(0, Frame.Large.MAX_BODY_CHUNKS - 1);
         yield new Response.Part(part, part.chunkIndex(), 70_000, Chunk.of(new byte[100]));
       }
-      case Request.PostPart part -> {
-        assertThat(part.chunkIndex()).isBetween(0, Frame.Large.MAX_BODY_CHUNKS - 1);
-        assertThat(part.chunk().size())
-            .isPositive()
-            .isEqualTo(Chunk.sizeAt(part.chunkIndex(), part.sizeBytes()));
-        yield new Response.PartPosted(part, true);
-      }
-      case Request.Post post -> new Response.Posted(post, true);
-      case Request.Poll poll -> new Response.News(poll, List.of(), List.of(), 7);
       case Request.Removals removals -> new Response.Removals(removals, List.of());
       case Request.Statements call -> Response.Statements.none(call);
       case Request.Stream stream -> new Response.NoPart(stream);
@@ -148,7 +139,6 @@ public final class HttpRequests implements FuzzTarget {
     return Stream.of(
             get(RestRoutes.LIST + "?maxPeers=7&requestingPeerId=" + PEER.hex()),
             get(RestRoutes.PING + "?peerId=node-7"),
-            get(RestRoutes.NEWS + "?after=3"),
             get(RestRoutes.REMOVALS + "?digest=-5&from=100"),
             post(RestRoutes.STATEMENTS, "", "{\"after\":\"root\",\"signed\":[\"a.b\"]}"),
             get(RestRoutes.TRANSACTIONS + id),
@@ -164,8 +154,7 @@ public final class HttpRequests implements FuzzTarget {
                 "",
                 "{\"transactionHash\":\"" + id + "\",\"transactionSize\":\"3\"}"),
             post(RestRoutes.TRANSACTIONS + id, "", "abc"),
-            post(RestRoutes.TRANSACTIONS + id, "content-range: bytes 0-2/3\r\n", "abc"),
-            post(RestRoutes.TRANSACTIONS + id, "transfer-encoding: chunked\r\n", "0\r\n\r\n"))
+            post(RestRoutes.NOTIFY, "transfer-encoding: chunked\r\n", "0\r\n\r\n"))
         .map(text -> text.getBytes(StandardCharsets.ISO_8859_1))
         .toList();
   }
