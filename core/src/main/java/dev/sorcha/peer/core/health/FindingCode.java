@@ -269,8 +269,8 @@ public enum FindingCode {
       "No peer can be reached",
       "Submissions are kept on disk and sent when a peer answers. The node receives nothing,"
           + " except from its leaves.",
-      "check the network and the firewall of this machine; 'sorcha-peer peers --wide'"
-          + " says why each peer fails",
+      "check the network and the firewall of this machine; 'sorcha-peer peers --wide' says why each"
+          + " peer fails, and 'sorcha-peer peers rm ID' forgets one that will not return",
       List.of(
           "net.no-free-link",
           "bootstrap.failing",

@@ -2,9 +2,9 @@ package dev.sorcha.peer.core.model;
 
 /** Whether the node takes part in the network, as operators see it. */
 public enum NetworkState {
-  /** No bootstrap node is configured and no peer is known. This is no fault. */
+  /** No bootstrap node is configured and no present or former peer is known. This is no fault. */
   STANDALONE,
-  /** Peers are known or configured and none can be reached. */
+  /** Present or former peers are known, or some are configured, and none can be reached. */
   OFFLINE,
   /** Some peers are reachable, fewer than the effective minimum. */
   DEGRADED,

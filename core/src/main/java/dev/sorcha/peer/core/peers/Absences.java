@@ -92,10 +92,14 @@ final class Absences {
     recentlyGone = 0;
   }
 
-  /** Drops absences that are too old to be shown. */
-  void onTick(Instant now) {
+  /**
+   * Drops absences that are too old to be shown.
+   *
+   * @param isAlone whether the node knows no other peers; then the absences explain its state
+   */
+  void onTick(boolean isAlone, Instant now) {
     if (!absences.isEmpty()) {
-      absences.values().removeIf(absence -> !absence.isSince(now.minus(SHOWN_FOR)));
+      absences.values().removeIf(absence -> !isAlone && !absence.isSince(now.minus(SHOWN_FOR)));
       count(now);
     }
   }
@@ -114,9 +118,20 @@ final class Absences {
     return recentlyGone;
   }
 
-  /** Number of absent peers that left without a goodbye. */
-  int gone() {
-    return (int) absences.values().stream().filter(absence -> !absence.left()).count();
+  /**
+   * Returns the number of absent peers of a node that knows no others. If none is listed, it lists
+   * the departed peers that the node has met, however long ago.
+   */
+  int countFormerPeers(Departed departed) {
+    if (absences.isEmpty()) {
+      for (Departed.Entry entry : departed.entries()) {
+        if (entry.lastSeen.isPresent() && absences.size() < MAX) {
+          absences.put(
+              entry.info.id(), new Absence(entry.info, entry.hasLeft, entry.lastSeen.get()));
+        }
+      }
+    }
+    return absences.size();
   }
 
   boolean hasLeft(PeerId peer) {

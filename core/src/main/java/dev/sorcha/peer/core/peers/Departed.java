@@ -148,14 +148,18 @@ final class Departed {
     pause(entry, now, random);
   }
 
-  /** The peer did not answer a retry. */
-  void onFailed(PeerId peer, Instant now, RandomGenerator random) {
+  /**
+   * The peer did not answer a retry.
+   *
+   * @param isAlone whether the node knows no other peers; then it gives up none that it has met
+   */
+  void onFailed(PeerId peer, boolean isAlone, Instant now, RandomGenerator random) {
     Entry entry = entries.get(peer);
     if (entry == null) {
       return;
     }
     Instant last = entry.lastSeen.orElse(entry.firstSeen);
-    if (last.plus(keptFor).isBefore(now)) {
+    if (last.plus(keptFor).isBefore(now) && !(isAlone && entry.lastSeen.isPresent())) {
       forget(peer);
       return;
     }

@@ -310,7 +310,7 @@ public final class PeerChecks {
     PeerId peer = entry.info.id();
     if (table.claimed(entry.info, entry.source, entry.firstSeen, nextCheck(now)).isEmpty()) {
       // The table is full. The peer is tried again later.
-      departed.onFailed(peer, now, random);
+      departed.onFailed(peer, /* isAlone= */ false, now, random);
       return;
     }
     departed.forget(peer);
@@ -330,7 +330,7 @@ public final class PeerChecks {
     }
     Optional<Checks.Over> over = checks.over(peer, now);
     departed.find(peer).ifPresent(entry -> entry.lastFailure = failure.toString());
-    departed.onFailed(peer, now, random);
+    departed.onFailed(peer, table.size() == 0, now, random);
     Optional<PeerRecord> row = table.find(peer);
     Optional<Instant> sentAt = over.map(it -> now.minus(it.took()));
     if (row.isPresent() && sentAt.filter(at -> isOutdated(row.get(), at)).isPresent()) {

@@ -299,7 +299,7 @@ public final class PeerDirectory {
    */
   public void onSilent(Map<PeerId, Instant> silent, Instant now, Effects out) {
     int before = absences.recentlyGone();
-    absences.onTick(now);
+    absences.onTick(table.size() == 0, now);
     boolean isCutOff = !partition.suspicion().isEmpty();
     if (signs.onSilent(silent) || absences.recentlyGone() != before || isCutOff != wasCutOff) {
       wasCutOff = isCutOff;
@@ -507,8 +507,8 @@ public final class PeerDirectory {
             signs.silent(),
             absences.recentlyGone(),
             !partition.suspicion().isEmpty());
-    // If all peers have crashed, the node is not standalone: it tries them again.
-    int known = table.size() == 0 ? absences.gone() : table.size();
+    // A node that has had peers is not standalone, even if they all said goodbye.
+    int known = table.size() == 0 ? absences.countFormerPeers(departed) : table.size();
     health.assess(seen, there, known, bootstraps.count(rules::isOwn) > 0, out);
     boolean before = tooFew;
     tooFew = health.isTooFew(reachable.count());

@@ -211,6 +211,70 @@ final class AbsencesTest {
     assertThat(two.directory.state()).isEqualTo(NetworkState.STANDALONE);
   }
 
+  /** Returns a node without a bootstrap node whose only peer has stopped and left the table. */
+  private static PeersFixture leftAlone() {
+    PeersFixture two = new PeersFixture();
+    two.starts();
+    two.linksTo(info(1));
+    two.conducts.put(peer(1), Conduct.NOT_LISTENING);
+    two.directory.onGoodbye(peer(1));
+    two.goesDown(peer(1));
+    two.fails(peer(1), 4);
+    assertThat(two.knows(peer(1))).isFalse();
+    return two;
+  }
+
+  private static NetworkState stateOf(PeersFixture node) {
+    node.directory.onSilent(Map.of(), node.now, node.out());
+    node.directory.assess(node.out());
+    return node.directory.state();
+  }
+
+  @Test
+  void nodeWhoseOnlyPeerSaidGoodbyeIsOfflineUntilThePeerReturns() {
+    PeersFixture two = leftAlone();
+    assertThat(stateOf(two)).isEqualTo(NetworkState.OFFLINE);
+
+    two.linksTo(info(1));
+
+    assertThat(stateOf(two)).isEqualTo(NetworkState.ONLINE);
+  }
+
+  @Test
+  void nodeIsStillOfflineAfterMonthsUntilItsPeerIsRemoved() {
+    PeersFixture node = leftAlone();
+    for (int restarts = 0; restarts < 2; restarts++) {
+      node = node.restartedAt(node.now.plus(Duration.ofDays(40)), MembershipConfig.DEFAULT);
+      node.conducts.put(peer(1), Conduct.NOT_LISTENING);
+      node.passes(Duration.ofMinutes(10));
+
+      assertThat(stateOf(node)).isEqualTo(NetworkState.OFFLINE);
+      assertThat(node.directory.network(node.now).absent())
+          .extracting(Absent::info)
+          .containsExactly(info(1));
+    }
+
+    node.directory.remove(peer(1), node.out());
+
+    assertThat(stateOf(node)).isEqualTo(NetworkState.STANDALONE);
+    assertThat(stateOf(node.restartedAt(node.now, MembershipConfig.DEFAULT)))
+        .isEqualTo(NetworkState.STANDALONE);
+  }
+
+  @Test
+  void hubStaysOfflineWhileItsMeteredPeerIsAway() {
+    PeersFixture hub = new PeersFixture();
+    hub.starts();
+    hub.directory.onClaim(
+        info(peer(1), "", 0), address(1).host(), Optional.empty(), hub.now, hub.out());
+    hub.directory.onPeerUp(peer(1), hub.now, hub.out());
+    hub.directory.onGoodbye(peer(1));
+    hub.goesDown(peer(1));
+    hub.now = hub.now.plus(Duration.ofDays(7));
+
+    assertThat(stateOf(hub)).isEqualTo(NetworkState.OFFLINE);
+  }
+
   @Test
   void latencyIsTheLeastOfTheLastFiveRoundTrips() {
     for (int millis : List.of(1, 500, 9, 7, 8, 300)) {
