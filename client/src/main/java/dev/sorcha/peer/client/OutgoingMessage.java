@@ -73,9 +73,9 @@ public final class OutgoingMessage {
   }
 
   /**
-   * Sets an idempotency key, such as the ID of a row in the application's database. For ten
-   * minutes, the node publishes nothing again under it, also if the application was restarted. The
-   * client's own retries need no such key.
+   * Sets an idempotency key, such as the ID of a row in the application's database. The node
+   * publishes nothing again under it, also if the application was restarted, until ten minutes have
+   * passed and 250,000 newer keys exist. The client's own retries need no such key.
    *
    * @param idempotencyKey 1 to 128 ASCII characters without spaces or quotes
    */

@@ -143,8 +143,8 @@ public final class PublishCommand extends NodeCommand {
       names = "--key",
       paramLabel = "ID",
       description =
-          "Idempotency key: the same command publishes nothing again within ten minutes. With"
-              + " --lines, each line is sent alone, with the key ID:LINE.")
+          "Idempotency key: the same command publishes nothing again. Never use it for another"
+              + " event. With --lines, each line is sent alone, with the key ID:LINE.")
   private @Nullable String key;
 
   @Option(

@@ -50,7 +50,11 @@ final class PublicationHistory {
     if (window == null) {
       window =
           new RetryWindow(
-              store, context.retryWindow(), RetryWindow.MAX_KEYS, context.random().nextLong());
+              store,
+              context.retryWindow(),
+              RetryWindow.MIN_KEYS,
+              RetryWindow.MAX_KEYS,
+              context.random().nextLong());
     }
     if (recovery == null) {
       boolean hasAllBlocks = window.load();

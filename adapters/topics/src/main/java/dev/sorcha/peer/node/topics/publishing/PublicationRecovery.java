@@ -29,7 +29,7 @@ import java.util.TreeMap;
  *
  * <p>Normally these are the envelopes since the last checkpoint. A database of 0.2.0, or a damaged
  * one, does not say what it lacks. Only the log's times are left then, and it reads the retry
- * window before the newest own envelope.
+ * window before the newest own envelope, or further back for {@link RetryWindow#MIN_KEYS} keys.
  *
  * <p>The {@link KeyJournal} stands in for the newest envelopes if they are damaged. Older ones may
  * hold the only record of a key when the database is damaged too, so the recovery waits for a
@@ -58,6 +58,11 @@ final class PublicationRecovery {
 
   /** The time of the oldest envelope to read; empty until the newest one is found. */
   private Optional<Instant> since;
+
+  /** The pages that the search for older keys has not reached, and what it has found so far. */
+  private final ArrayDeque<Page> uncounted = new ArrayDeque<>();
+
+  private int countedKeys;
 
   /**
    * @param after the sequence up to which the database is complete; negative if that is unknown
@@ -92,6 +97,8 @@ final class PublicationRecovery {
       return endPass();
     } else if (since.isEmpty()) {
       seekNewest();
+    } else if (!uncounted.isEmpty()) {
+      countOlderKeys(since.get());
     } else {
       recoverPage(pages.getFirst(), since.get());
       pages.removeFirst();
@@ -126,10 +133,30 @@ final class PublicationRecovery {
     for (Delivery row : store.deliveriesAfter(pages.getLast().after(), PAGE_ROWS).reversed()) {
       if (ownEnvelope(row).isPresent()) {
         since = Optional.of(row.receivedAt().minus(context.retryWindow()));
+        uncounted.addAll(pages);
+        countedKeys = 0;
         return;
       }
     }
     pages.removeLast();
+  }
+
+  /** Goes back one page. A transaction without a key counts as one, which bounds the search. */
+  private void countOlderKeys(Instant from) throws StoreException {
+    Instant oldest = from;
+    int keys = countedKeys;
+    for (Delivery row : store.deliveriesAfter(uncounted.getLast().after(), PAGE_ROWS).reversed()) {
+      if (row.from().isEmpty() && keys < RetryWindow.MIN_KEYS) {
+        keys += Math.max(1, ownEnvelope(row).map(it -> it.batches().size()).orElse(0));
+        oldest = row.receivedAt().isBefore(oldest) ? row.receivedAt() : oldest;
+      }
+    }
+    since = Optional.of(oldest);
+    countedKeys = keys;
+    uncounted.removeLast();
+    if (keys >= RetryWindow.MIN_KEYS) {
+      uncounted.clear();
+    }
   }
 
   private void recoverPage(Page page, Instant oldest) throws StoreException {

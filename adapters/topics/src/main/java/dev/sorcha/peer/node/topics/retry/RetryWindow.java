@@ -13,13 +13,20 @@ import org.slf4j.LoggerFactory;
  * The idempotency keys in use, so that a retry gets the first result. One thread uses it.
  *
  * <p>Keys are appended to blocks in the database, because a row for each would cost a random page
- * write for each. They expire by uptime, which is saved with them, and are never forgotten earlier.
+ * write for each. A key is forgotten only when it is past the window and enough newer ones exist.
+ * The window is measured in uptime, which is saved with the keys.
  */
 public final class RetryWindow {
   private static final Logger log = LoggerFactory.getLogger(RetryWindow.class);
 
   /** At most a sixth of the heap. The upper bound is enough for ten minutes at 26,000 a second. */
   public static final int MAX_KEYS = (int) Math.min(1 << 24, Runtime.getRuntime().maxMemory() / 32);
+
+  /**
+   * The newest keys, which stay however old they are. They take up to 22 MB of the database, and
+   * leave half of the room for the window even on a tiny heap.
+   */
+  public static final int MIN_KEYS = Math.min(250_000, MAX_KEYS / 2);
 
   /** The most blocks to load or delete at a time. */
   private static final int STEP_BLOCKS = 64;
@@ -28,6 +35,7 @@ public final class RetryWindow {
 
   private final PublicationStore store;
   private final long windowMillis;
+  private final int minKeys;
   private final KeyLocator locator;
   private final KeyShares shares;
   private final ArrayDeque<Long> unloaded;
@@ -49,10 +57,11 @@ public final class RetryWindow {
   private boolean isDamaged;
 
   /** The window is usable once {@link #load} has returned true. */
-  public RetryWindow(PublicationStore store, Duration window, int maxKeys, long seed)
+  public RetryWindow(PublicationStore store, Duration window, int minKeys, int maxKeys, long seed)
       throws StoreException {
     this.store = store;
     this.windowMillis = window.toMillis();
+    this.minKeys = minKeys;
     this.locator = new KeyLocator(seed);
     this.shares = new KeyShares(maxKeys);
     this.unloaded = new ArrayDeque<>(store.blockNumbers());
@@ -90,7 +99,7 @@ public final class RetryWindow {
   public Optional<KeyUse> find(RequestKey key) throws StoreException {
     for (long number : locator.candidates(key.id())) {
       for (KeyBlock.Entry entry : entriesOf(number).reversed()) {
-        if (entry.use().key().id().equals(key.id()) && !isExpired(entry.uptimeMillis())) {
+        if (entry.use().key().id().equals(key.id())) {
           return Optional.of(entry.use());
         }
       }
@@ -161,19 +170,26 @@ public final class RetryWindow {
     }
   }
 
-  /** Lets uptime pass. The clock stands while there is no key, so that nothing has to be saved. */
+  /**
+   * Lets uptime pass. The clock stands while no key is within the window, so that nothing has to be
+   * saved.
+   */
   public void advance(Duration elapsed) {
-    uptime = size == 0 ? uptime : uptime.plus(elapsed);
+    if (!open.entries().isEmpty()
+        || (!blocks.isEmpty() && !isExpired(blocks.getLast().newestMillis()))) {
+      uptime = uptime.plus(elapsed);
+    }
   }
 
-  /** Deletes some blocks whose keys have all expired, and returns whether more are due. */
+  /** Deletes some blocks whose keys may all be forgotten, and returns whether more are due. */
   public boolean expire() throws StoreException {
+    // Each save rewrites the open block, so it should not grow over a long time.
     if (!open.entries().isEmpty() && isExpired(open.entries().getLast().uptimeMillis())) {
       closeBlock();
     }
     for (int i = 0; i < STEP_BLOCKS; i++) {
       Block oldest = blocks.peek();
-      if (oldest == null || !isExpired(oldest.newestMillis())) {
+      if (oldest == null || !isExpired(oldest.newestMillis()) || size - oldest.keys() < minKeys) {
         return false;
       }
       read(oldest.number()).forEach(entry -> shares.count(entry.use().key(), -1));

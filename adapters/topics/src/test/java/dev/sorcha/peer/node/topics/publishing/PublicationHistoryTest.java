@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.topics.publishing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.Transaction;
@@ -12,9 +13,11 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.order.OriginStream.Head;
 import dev.sorcha.peer.node.topics.publishing.PublishResult.Published;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +34,7 @@ final class PublicationHistoryTest {
   private Path folder;
   @AutoClose private PublishingNode node;
   private int starts;
+  private Duration window = PublishingNode.WINDOW;
 
   @BeforeEach
   void open(@TempDir Path temporary) throws StoreException {
@@ -45,7 +49,7 @@ final class PublicationHistoryTest {
         Sql.execute(on, statement);
       }
     }
-    node = new PublishingNode(folder, "self", ++starts);
+    node = new PublishingNode(folder, "self", ++starts, window);
   }
 
   private Published pay(String key) throws InterruptedException {
@@ -104,7 +108,7 @@ final class PublicationHistoryTest {
   }
 
   @Test
-  void keyLastsForTheWindowInUptimeWhateverTheClockSays() throws Exception {
+  void keyOfAQuietNodeOutlastsTheWindowWhateverTheClockSays() throws Exception {
     pay("a");
     node.pass(PublishingNode.WINDOW.dividedBy(2));
     restart();
@@ -115,8 +119,23 @@ final class PublicationHistoryTest {
     node.pass(Duration.ofSeconds(1));
     restart();
 
-    assertThat(node.store.publications().blockNumbers()).isEmpty();
-    assertThat(pay("a").already()).isFalse();
+    assertThat(pay("a").already()).isTrue();
+  }
+
+  @Test
+  void keyPastTheWindowIsRecoveredFromTheLog() throws Exception {
+    pay("a");
+    Instant first = Instant.now();
+    await().until(() -> Instant.now().isAfter(first.plusMillis(10)));
+    pay("b");
+    // The log has the real time.
+    window = Duration.ofMillis(1);
+    // The journal would supply the newest keys too.
+    Files.deleteIfExists(folder.resolve("retries.0"));
+    Files.deleteIfExists(folder.resolve("retries.1"));
+    restart("DELETE FROM publication_keys", "DELETE FROM publication_progress");
+
+    assertThat(pay("a").already()).isTrue();
   }
 
   @ParameterizedTest

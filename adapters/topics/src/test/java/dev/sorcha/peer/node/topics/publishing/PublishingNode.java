@@ -60,6 +60,10 @@ final class PublishingNode implements AutoCloseable {
   private long nanos;
 
   PublishingNode(Path folder, String key, long seed) throws StoreException {
+    this(folder, key, seed, WINDOW);
+  }
+
+  PublishingNode(Path folder, String key, long seed, Duration window) throws StoreException {
     store =
         TransactionStore.open(
             folder,
@@ -82,7 +86,7 @@ final class PublishingNode implements AutoCloseable {
             () -> nanos,
             new SplittableRandom(seed),
             TopicSettings.DEFAULT.maxWait(),
-            WINDOW,
+            window,
             new AdmittedOrigins(false, _ -> List.of()),
             PriorityTopics.NONE);
     publisher =

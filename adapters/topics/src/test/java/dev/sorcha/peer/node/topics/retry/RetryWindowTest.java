@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RetryWindowTest {
+  private static final int MIN_KEYS = 1_024;
   private static final int MAX_KEYS = 8_192;
   private static final Duration WINDOW = Duration.ofMinutes(10);
 
@@ -36,7 +37,7 @@ final class RetryWindowTest {
             StoreConfig.DEFAULT,
             _ -> {},
             _ -> {});
-    window = new RetryWindow(store.publications(), WINDOW, MAX_KEYS, 1);
+    window = new RetryWindow(store.publications(), WINDOW, MIN_KEYS, MAX_KEYS, 1);
   }
 
   private static RequestKey key(String application, String topic, int number) {
@@ -88,11 +89,47 @@ final class RetryWindowTest {
     window.advance(Duration.ofSeconds(1));
 
     assertThat(window.expire()).isFalse();
-    assertThat(window.size()).isEqualTo(1);
+    assertThat(window.size()).isEqualTo(MIN_KEYS + 1);
     assertThat(window.find(newer)).isPresent();
     assertThat(window.find(key("plant", "readings", 0))).isEmpty();
-    fill(i -> key("shop", "orders", i));
     assertThat(window.hasRoomFor(key("plant", "readings", 0))).isTrue();
+  }
+
+  @Test
+  void keyPastTheWindowStaysUntilEnoughNewerOnesExist() throws StoreException {
+    RequestKey invoice = key("office", "invoices", 0);
+    window.add(use(invoice, 0));
+    window.advance(Duration.ofDays(1));
+
+    for (int i = 0; i < MIN_KEYS; i++) {
+      assertThat(window.expire()).isFalse();
+      assertThat(window.find(invoice)).isPresent();
+      window.add(use(key("till", "payments", i), i));
+    }
+
+    assertThat(window.expire()).isFalse();
+    assertThat(window.find(invoice)).isEmpty();
+  }
+
+  @Test
+  void keyWithinTheWindowStaysHoweverManyNewerOnesExist() throws StoreException {
+    fill(i -> key("plant", "readings", i));
+    window.advance(WINDOW);
+
+    assertThat(window.expire()).isFalse();
+    assertThat(window.find(key("plant", "readings", 0))).isPresent();
+  }
+
+  /** A clock that runs has to be saved, which would wear out the flash storage of a quiet site. */
+  @Test
+  void clockStandsWhileAllKeysArePastTheWindow() throws StoreException {
+    window.add(use(key("office", "invoices", 0), 0));
+    window.advance(WINDOW.plusSeconds(1));
+    assertThat(window.expire()).isFalse();
+
+    window.advance(Duration.ofDays(1));
+
+    assertThat(window.uptimeMillis()).isEqualTo(WINDOW.plusSeconds(1).toMillis());
   }
 
   @Test
