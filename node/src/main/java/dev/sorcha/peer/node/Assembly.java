@@ -254,7 +254,13 @@ final class Assembly {
     monitoring.watch(journal.resources());
     PeerObservations observations =
         new PeerObservations(Engine.AGENT, closed, context.clock(), context.wallClock());
-    InputObserver observer = monitoring.observer(observations::stepped);
+    BodyPublishers publishers = new BodyPublishers();
+    network.port().findPublishersWith(publishers::publisherOf);
+    InputObserver observer =
+        monitoring.observer((input, effects) -> {
+          observations.stepped(input, effects);
+          publishers.stepped(input, effects);
+        });
     Engine engine = adapters.engine();
     int port = network.address().port();
     NodeSettings inForce = TrustedPeerLimits.apply(settings, closed);

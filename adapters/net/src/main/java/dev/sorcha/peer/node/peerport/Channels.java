@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.peerport.carrier.Connector;
 import dev.sorcha.peer.node.peerport.carrier.ServerName;
 import dev.sorcha.peer.node.peerport.codec.GzipStream;
+import dev.sorcha.peer.node.peerport.codec.SectionedGzip;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
 import dev.sorcha.peer.node.sockets.Buffers;
 import dev.sorcha.peer.node.tls.PeerTls;
@@ -118,6 +119,7 @@ public final class Channels {
             .keepAliveTimeout(Sockets.TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .idleTimeout(60, TimeUnit.SECONDS)
             .flowControlWindow(limits.flowControlWindow())
+            .compressorRegistry(SectionedGzip.FOR_MESSAGES)
             .decompressorRegistry(GzipStream.FOR_MESSAGES)
             .maxInboundMessageSize(limits.messageBytes())
             .maxInboundMetadataSize(limits.headerBytes())

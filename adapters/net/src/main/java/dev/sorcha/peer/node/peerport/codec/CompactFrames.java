@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.peerport.codec.LinkCodec.Incoming;
 import dev.sorcha.peer.wire.communication.MessageType;
@@ -38,7 +39,7 @@ public final class CompactFrames {
 
   private final LinkCodec codec;
   private final RequestNumbers numbers = new RequestNumbers();
-  private final List<Body> gathered = new ArrayList<>();
+  private final List<Frame.Body> gathered = new ArrayList<>();
   private int gatheredBytes;
   private volatile boolean isAllowed;
 
@@ -56,7 +57,7 @@ public final class CompactFrames {
         || body.transaction().size() > MAX_SHORT_BYTES) {
       return false;
     }
-    gathered.add(BodyCodec.encode(body, /* shortHash= */ true));
+    gathered.add(body);
     gatheredBytes += body.transaction().size();
     return true;
   }
@@ -70,9 +71,16 @@ public final class CompactFrames {
     return gathered.size() >= MAX_BODIES || gatheredBytes >= FULL_BYTES;
   }
 
+  /** Returns the bodies that {@link #takeGathered} would send. */
+  public List<Transaction> gatheredBodies() {
+    return gathered.stream().map(Frame.Body::transaction).toList();
+  }
+
   /** Returns one message with the gathered bodies, of which there must be some. */
   public PeerMessage takeGathered() {
-    var frame = LinkFrame.newBuilder().setBodies(Bodies.newBuilder().addAllBodies(gathered));
+    Bodies.Builder bodies = Bodies.newBuilder();
+    gathered.forEach(body -> bodies.addBodies(BodyCodec.encode(body, /* shortHash= */ true)));
+    var frame = LinkFrame.newBuilder().setBodies(bodies);
     gathered.clear();
     gatheredBytes = 0;
     return PeerMessage.newBuilder()

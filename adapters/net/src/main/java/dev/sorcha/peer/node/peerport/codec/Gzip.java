@@ -29,16 +29,34 @@ public final class Gzip {
    * bytes. gRPC must know this before it compresses.
    */
   public static boolean isWorthIt(ByteString message) {
+    return isWorthIt(message, GzipSections.ONE);
+  }
+
+  /** The sample is compressed in the same sections, or the decision would reveal what they hide. */
+  static boolean isWorthIt(ByteString message, GzipSections sections) {
     if (!isWorthTrying(message.size())) {
       return false;
     }
     byte[] sample = message.substring(0, Math.min(message.size(), SAMPLE_BYTES)).toByteArray();
     Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
     try {
-      deflater.setInput(sample);
-      deflater.finish();
       byte[] into = new byte[sample.length];
-      int size = deflater.deflate(into);
+      int size = 0;
+      int from = 0;
+      for (int start : sections.starts()) {
+        if (start >= sample.length) {
+          break;
+        }
+        deflater.setInput(sample, from, start - from);
+        size += deflater.deflate(into, size, into.length - size, Deflater.FULL_FLUSH);
+        if (size == into.length) {
+          return false;
+        }
+        from = start;
+      }
+      deflater.setInput(sample, from, sample.length - from);
+      deflater.finish();
+      size += deflater.deflate(into, size, into.length - size);
       return deflater.finished() && saves(sample.length, size);
     } finally {
       deflater.end();

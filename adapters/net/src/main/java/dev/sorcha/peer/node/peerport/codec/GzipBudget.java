@@ -1,7 +1,9 @@
 package dev.sorcha.peer.node.peerport.codec;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Limits how many bytes of requested bodies are compressed in a second. Gzip takes about 20 MB a
@@ -44,17 +46,20 @@ public final class GzipBudget {
 
     private Share() {}
 
-    /** Returns whether to compress a message, and counts it if so. */
-    public boolean isWorthIt(ByteString message, long nowNanos) {
+    /** Decides as {@link GzipTrial#decide} does, and counts a message that is compressed. */
+    public Optional<GzipSections> decide(
+        ByteString message, Supplier<GzipSections> sections, long nowNanos) {
       if (ofLink.at(nowNanos) >= LINK_BYTES
           || ofNode.at(nowNanos) >= NODE_BYTES
-          || !Gzip.isWorthTrying(message.size())
-          || !trial.tryIt(message)) {
-        return false;
+          || !Gzip.isWorthTrying(message.size())) {
+        return Optional.empty();
       }
-      ofLink.bytes += message.size();
-      ofNode.bytes += message.size();
-      return true;
+      Optional<GzipSections> decision = trial.tryIt(message, sections);
+      if (decision.isPresent()) {
+        ofLink.bytes += message.size();
+        ofNode.bytes += message.size();
+      }
+      return decision;
     }
   }
 

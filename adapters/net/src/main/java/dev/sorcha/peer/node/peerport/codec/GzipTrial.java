@@ -1,6 +1,8 @@
 package dev.sorcha.peer.node.peerport.codec;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Decides which messages of a node to compress. Bodies of one network are alike. After a body that
@@ -23,30 +25,35 @@ public final class GzipTrial {
   /** The last tested message: the same message goes to many peers. */
   private ByteString last = ByteString.EMPTY;
 
-  private boolean lastWasWorthIt;
+  private Optional<GzipSections> lastResult = Optional.empty();
 
-  /** Whether to compress this message. */
+  /**
+   * Returns the sections in which to compress this message, or empty if that is not worth it.
+   *
+   * @param sections asked only if the message is tested
+   */
   @SuppressWarnings("ReferenceEquality") // A copy with the same bytes may be tested again.
-  public boolean isWorthIt(ByteString message) {
+  public Optional<GzipSections> decide(ByteString message, Supplier<GzipSections> sections) {
     if (!Gzip.isWorthTrying(message.size())) {
-      return false;
+      return Optional.empty();
     }
     if (message != last) {
       last = message;
-      lastWasWorthIt = tryIt(message);
+      lastResult = tryIt(message, sections);
     }
-    return lastWasWorthIt;
+    return lastResult;
   }
 
   /** Decides for a message that goes to one peer, and keeps no reference to it. */
-  boolean tryIt(ByteString message) {
+  Optional<GzipSections> tryIt(ByteString message, Supplier<GzipSections> sections) {
     if (left > 0) {
       left--;
-      return false;
+      return Optional.empty();
     }
-    boolean worth = Gzip.isWorthIt(message);
+    GzipSections divided = sections.get();
+    boolean worth = Gzip.isWorthIt(message, divided);
     passes = worth ? 0 : Math.min(MAX_PASSED, Math.max(1, 2 * passes));
     left = passes;
-    return worth;
+    return worth ? Optional.of(divided) : Optional.empty();
   }
 }

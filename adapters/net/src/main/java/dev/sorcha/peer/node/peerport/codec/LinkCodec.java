@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Converts frames to and from the messages of a link, in both dialects. */
@@ -67,6 +68,8 @@ public final class LinkCodec {
 
   private final GzipTrial trial = new GzipTrial();
   private final GzipBudget budget = new GzipBudget();
+
+  private volatile Function<Transaction, Optional<String>> publishers = _ -> Optional.empty();
 
   /** Longest certificate chain of a peer. */
   private static final int MAX_CERTIFICATES = 4;
@@ -89,6 +92,16 @@ public final class LinkCodec {
   /** Decides which of these messages to compress. */
   public GzipTrial trial() {
     return trial;
+  }
+
+  /** Names the function that knows who has published a body. Only the loop's thread calls it. */
+  public void findPublishersWith(Function<Transaction, Optional<String>> publishers) {
+    this.publishers = publishers;
+  }
+
+  /** Divides a message with these bodies for compression. */
+  public GzipSections sectionsOf(PeerMessage message, List<Transaction> bodies) {
+    return GzipSections.of(message.getPayload(), bodies, publishers);
   }
 
   public GzipBudget budget() {

@@ -5,10 +5,13 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.codec.CompactFrames;
 import dev.sorcha.peer.node.peerport.codec.GzipBudget;
+import dev.sorcha.peer.node.peerport.codec.GzipSections;
 import dev.sorcha.peer.node.peerport.codec.LinkCodec;
 import dev.sorcha.peer.node.peerport.codec.MalformedMessageException;
 import dev.sorcha.peer.node.peerport.codec.MembersCodec;
@@ -207,7 +210,8 @@ final class LinkStream {
     flush();
     List<PeerMessage> messages =
         dialect == Dialect.OURS ? compact.encode(frame) : codec.encode(dialect, frame);
-    boolean compress = !messages.isEmpty() && shouldCompress(frame, messages.getFirst());
+    Optional<GzipSections> compress =
+        messages.isEmpty() ? Optional.empty() : compressionOf(frame, messages.getFirst());
     onQueued(add(dialect, frame, laneOf(frame), messages, compress));
   }
 
@@ -226,7 +230,7 @@ final class LinkStream {
             frame,
             Lane.PRIORITY,
             messages,
-            shouldCompress(frame, messages.getFirst())));
+            compressionOf(frame, messages.getFirst())));
   }
 
   private static Lane laneOf(Frame frame) {
@@ -241,25 +245,39 @@ final class LinkStream {
   /** Sends the short bodies of this batch in one message. Only the loop's thread may call it. */
   void flush() {
     if (compact.hasGathered()) {
-      PeerMessage bodies = compact.takeGathered();
-      onQueued(queue.add(List.of(bodies), shouldCompressBodies(bodies)));
+      List<Transaction> bodies = compact.gatheredBodies();
+      PeerMessage message = compact.takeGathered();
+      onQueued(queue.add(List.of(message), compressionOfRequested(message, bodies)));
     }
   }
 
-  private boolean shouldCompress(Frame frame, PeerMessage message) {
-    if (frame instanceof Frame.History.Bodies) {
-      return shouldCompressBodies(message);
+  /** Returns the sections in which to compress a message, or empty to send it as it is. */
+  private Optional<GzipSections> compressionOf(Frame frame, PeerMessage message) {
+    if (queue.isLineFast()) {
+      return Optional.empty();
+    }
+    if (frame instanceof Frame.History.Bodies(var bodies)) {
+      return compressionOfRequested(message, bodies);
+    }
+    if (frame instanceof Frame.Push(var entries, _)) {
+      List<Transaction> bodies = entries.stream().map(Pushed::transaction).toList();
+      return codec.trial().decide(message.getPayload(), () -> codec.sectionsOf(message, bodies));
     }
     boolean mayShrink =
         frame instanceof Frame.Large.Piece
             || frame instanceof Frame.Body
-            || frame instanceof Frame.Push
             || frame instanceof Frame.Peers;
-    return mayShrink && codec.trial().isWorthIt(message.getPayload());
+    return mayShrink
+        ? codec.trial().decide(message.getPayload(), () -> GzipSections.ONE)
+        : Optional.empty();
   }
 
-  private boolean shouldCompressBodies(PeerMessage bodies) {
-    return !queue.isLineFast() && gzip.isWorthIt(bodies.getPayload(), System.nanoTime());
+  private Optional<GzipSections> compressionOfRequested(
+      PeerMessage message, List<Transaction> bodies) {
+    return queue.isLineFast()
+        ? Optional.empty()
+        : gzip.decide(
+            message.getPayload(), () -> codec.sectionsOf(message, bodies), System.nanoTime());
   }
 
   private void onQueued(boolean fitted) {
@@ -273,7 +291,11 @@ final class LinkStream {
   }
 
   private boolean add(
-      Dialect dialect, Frame frame, Lane lane, List<PeerMessage> messages, boolean compress) {
+      Dialect dialect,
+      Frame frame,
+      Lane lane,
+      List<PeerMessage> messages,
+      Optional<GzipSections> compress) {
     if (dialect != Dialect.OURS) {
       return queue.add(messages, compress);
     }

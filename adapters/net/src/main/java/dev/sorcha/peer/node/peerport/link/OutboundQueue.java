@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.peerport.link;
 
+import dev.sorcha.peer.node.peerport.codec.GzipSections;
+import dev.sorcha.peer.node.peerport.codec.SectionedGzip;
 import dev.sorcha.peer.node.peerport.fragments.FragmentFrames;
 import dev.sorcha.peer.node.peerport.fragments.Fragmenter;
 import dev.sorcha.peer.node.peerport.fragments.Lane;
@@ -11,6 +13,7 @@ import dev.sorcha.peer.wire.link.Interrupted;
 import dev.sorcha.peer.wire.link.Receipt;
 import io.grpc.stub.CallStreamObserver;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -83,10 +86,10 @@ public final class OutboundQueue {
   /**
    * A message to write.
    *
-   * @param compress whether to compress it
+   * @param compress the sections of its payload; empty to send it uncompressed
    * @param left called when it is written or discarded
    */
-  private record Outgoing(PeerMessage encoded, boolean compress, Runnable left) {}
+  private record Outgoing(PeerMessage encoded, Optional<GzipSections> compress, Runnable left) {}
 
   OutboundQueue(CallStreamObserver<PeerMessage> out, WireBytes wireBytes, LongSupplier nanos) {
     this.nanos = nanos;
@@ -98,10 +101,10 @@ public final class OutboundQueue {
   /**
    * Adds ordinary messages.
    *
-   * @param compress whether to compress them
+   * @param compress as in {@link Outgoing}
    * @return false if the limit is exceeded or a message is lost: the caller must close the link
    */
-  boolean add(List<PeerMessage> added, boolean compress) {
+  boolean add(List<PeerMessage> added, Optional<GzipSections> compress) {
     return add(Lane.ORDINARY, added, compress, () -> {});
   }
 
@@ -110,7 +113,7 @@ public final class OutboundQueue {
    *
    * @param left called once per message, when it is written or discarded
    */
-  boolean add(Lane lane, List<PeerMessage> added, boolean compress, Runnable left) {
+  boolean add(Lane lane, List<PeerMessage> added, Optional<GzipSections> compress, Runnable left) {
     for (PeerMessage message : added) {
       bytes.addAndGet(memoryOf(message));
       waiting.add(lane, new Outgoing(message, compress, left));
@@ -121,7 +124,7 @@ public final class OutboundQueue {
   /** Adds an ordinary message that keeps its place among the priority messages too. */
   boolean addBarrier(PeerMessage message) {
     bytes.addAndGet(memoryOf(message));
-    waiting.addBarrier(new Outgoing(message, false, () -> {}));
+    waiting.addBarrier(new Outgoing(message, Optional.empty(), () -> {}));
     return onAdded();
   }
 
@@ -285,7 +288,7 @@ public final class OutboundQueue {
       long atMillis =
           isPaced ? TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - openedAtNanos) : 0;
       PeerMessage receipt = FragmentFrames.receipt(receiptsOwed.getAndSet(0), atMillis);
-      transmit(receipt, false);
+      transmit(receipt, Optional.empty());
       return receipt;
     }
     Waiting<Outgoing> next = waiting.peek(isPaced);
@@ -295,7 +298,7 @@ public final class OutboundQueue {
     PeerMessage whole = next.message().encoded();
     // A fragment would lose the time that a hello, a ping and a pong carry beside their frame.
     if (cutter == null || whole.getTimestamp() != 0 || !(isPaced || next.lane() == Lane.BULK)) {
-      writePart(next, whole, true);
+      writeWhole(next);
       return whole;
     }
     long now = nanos.getAsLong();
@@ -304,7 +307,7 @@ public final class OutboundQueue {
       return null;
     }
     if (cutter.takesPlain(next.lane(), whole.getSerializedSize(), now)) {
-      cutter.onPlainWritten(writePart(next, whole, true) + FRAMING_BYTES, now);
+      cutter.onPlainWritten(writeWhole(next) + FRAMING_BYTES, now);
       return whole;
     }
     Fragment fragment = cutter.next(next.lane(), whole.getPayload(), now);
@@ -312,18 +315,29 @@ public final class OutboundQueue {
       recordLimit.accept(cutter.recordBytes());
     }
     PeerMessage part = FragmentFrames.message(fragment);
-    cutter.onWritten(writePart(next, part, Fragmenter.isLast(fragment)), nanos.getAsLong());
+    int end = fragment.getOffset() + fragment.getData().size();
+    cutter.onWritten(writePart(next, part, fragment.getOffset(), end), nanos.getAsLong());
     return part;
   }
 
-  /** Writes a waiting message or a part of it, and returns its size on the wire. */
-  private long writePart(Waiting<Outgoing> whole, PeerMessage part, boolean isLast) {
+  private long writeWhole(Waiting<Outgoing> whole) {
+    PeerMessage message = whole.message().encoded();
+    return writePart(whole, message, 0, message.getPayload().size());
+  }
+
+  /**
+   * Writes a message that ends with this range of a waiting payload, and returns its size on the
+   * wire.
+   */
+  private long writePart(Waiting<Outgoing> whole, PeerMessage part, int from, int to) {
+    boolean isLast = to == whole.message().encoded().getPayload().size();
     if (isLast) {
       waiting.remove(whole);
       bytes.addAndGet(-memoryOf(whole.message().encoded()));
     }
     long before = wireBytes.written();
-    transmit(part, whole.message().compress());
+    transmit(
+        part, whole.message().compress().map(it -> it.movedTo(part.getSerializedSize(), from, to)));
     long counted = wireBytes.written() - before;
     long size = counted > 0 ? counted : part.getSerializedSize();
     waiting.onSent(whole.lane(), size + FRAMING_BYTES);
@@ -333,11 +347,13 @@ public final class OutboundQueue {
     return size;
   }
 
-  private void transmit(PeerMessage message, boolean compress) {
+  private void transmit(PeerMessage message, Optional<GzipSections> compress) {
     // Has no effect unless gRPC has agreed on a compression.
-    out.setMessageCompression(compress && !isLineFast);
+    out.setMessageCompression(compress.isPresent() && !isLineFast);
     try {
-      out.onNext(message);
+      compress.ifPresentOrElse(
+          sections -> SectionedGzip.sendWith(sections, () -> out.onNext(message)),
+          () -> out.onNext(message));
     } catch (OutOfMemoryError full) {
       // Netty's limit for buffers is reached. On the loop's thread the error would stop the node.
       failed = true;

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.facts.Resource;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.loop.CoreInbox;
@@ -27,6 +28,7 @@ import dev.sorcha.peer.node.peerport.codec.GzipStream;
 import dev.sorcha.peer.node.peerport.codec.LinkCodec;
 import dev.sorcha.peer.node.peerport.codec.MessageMarshaller;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
+import dev.sorcha.peer.node.peerport.codec.SectionedGzip;
 import dev.sorcha.peer.node.peerport.limits.ConnectionLimiter;
 import dev.sorcha.peer.node.peerport.limits.InflateGuard;
 import dev.sorcha.peer.node.peerport.limits.MessageMeter;
@@ -71,12 +73,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 
@@ -98,6 +102,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
   private final ScheduledExecutorService timer;
   private final ExecutorService callOwner;
   private final PeerAuthorizer authorizer;
+  private final LinkCodec codec;
   private final AtomicReference<MembershipHandler> handler =
       new AtomicReference<>(MembershipHandler.NONE);
 
@@ -145,7 +150,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
     TrustRules rules = tls.rules();
     this.authorizer =
         new PeerAuthorizer(rules, new LeafCalls(tls.isLeaf()), inbox, PeerIds::of, rules.clock());
-    LinkCodec codec = new LinkCodec(messages, rules, authorizer::onRenewed);
+    this.codec = new LinkCodec(messages, rules, authorizer::onRenewed);
     UnaryInbox unary = new UnaryInbox(inbox);
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
@@ -262,6 +267,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
                         memory,
                         guard::disconnect,
                         options.compress())))
+            .compressorRegistry(SectionedGzip.FOR_MESSAGES)
             .decompressorRegistry(GzipStream.FOR_MESSAGES)
             .maxInboundMessageSize(limits.messageBytes())
             .maxInboundMetadataSize(limits.headerBytes())
@@ -296,6 +302,16 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
   /** Serves the certificates of a private network: this node has the authority's key. */
   public void serveMemberships(MembershipHandler served) {
     handler.set(served);
+  }
+
+  /**
+   * Lets bodies with the same publisher share a compressor. Until then, each is compressed alone.
+   *
+   * @param publishers names who has published a body, if that is certain; only the loop's thread
+   *     calls it
+   */
+  public void findPublishersWith(Function<Transaction, Optional<String>> publishers) {
+    codec.findPublishersWith(publishers);
   }
 
   /** Whether a peer has shown a certificate of a trusted authority since the start. */

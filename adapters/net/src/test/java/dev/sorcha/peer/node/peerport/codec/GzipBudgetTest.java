@@ -13,7 +13,9 @@ final class GzipBudgetTest {
 
   private static long compressedBytes(GzipBudget.Share link, long nowNanos) {
     return FRAME.size()
-        * IntStream.range(0, 100).filter(_ -> link.isWorthIt(FRAME, nowNanos)).count();
+        * IntStream.range(0, 100)
+            .filter(_ -> link.decide(FRAME, () -> GzipSections.ONE, nowNanos).isPresent())
+            .count();
   }
 
   @Test
@@ -21,7 +23,7 @@ final class GzipBudgetTest {
     GzipBudget.Share fast = budget.newShare();
 
     assertThat(compressedBytes(fast, 0)).isEqualTo(GzipBudget.LINK_BYTES);
-    assertThat(budget.newShare().isWorthIt(FRAME, 0)).isTrue();
+    assertThat(budget.newShare().decide(FRAME, () -> GzipSections.ONE, 0)).isPresent();
     assertThat(compressedBytes(fast, 1_000_000_000)).isEqualTo(GzipBudget.LINK_BYTES);
   }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
@@ -96,19 +97,19 @@ final class GzipTest {
     byte[] noise = new byte[4_096];
     new Random(7).nextBytes(noise);
     GzipTrial trial = new GzipTrial();
-    assertThat(trial.isWorthIt(dull())).isTrue();
-    assertThat(trial.isWorthIt(dull())).isTrue();
+    assertThat(isWorthIt(trial, dull())).isTrue();
+    assertThat(isWorthIt(trial, dull())).isTrue();
     for (int i = 0; i < 1_000; i++) {
-      assertThat(trial.isWorthIt(ByteString.copyFrom(noise))).isFalse();
+      assertThat(isWorthIt(trial, ByteString.copyFrom(noise))).isFalse();
     }
 
     int passed = 0;
-    while (passed < 100 && !trial.isWorthIt(dull())) {
+    while (passed < 100 && !isWorthIt(trial, dull())) {
       passed++;
     }
 
     assertThat(passed).isBetween(1, 64);
-    assertThat(trial.isWorthIt(dull())).isTrue();
+    assertThat(isWorthIt(trial, dull())).isTrue();
   }
 
   @Test
@@ -118,10 +119,10 @@ final class GzipTest {
     GzipTrial trial = new GzipTrial();
     ByteString toMany = ByteString.copyFrom(noise);
     for (int peer = 0; peer < 50; peer++) {
-      assertThat(trial.isWorthIt(toMany)).isFalse();
+      assertThat(isWorthIt(trial, toMany)).isFalse();
     }
-    assertThat(trial.isWorthIt(dull())).isFalse();
-    assertThat(trial.isWorthIt(dull())).isTrue();
+    assertThat(isWorthIt(trial, dull())).isFalse();
+    assertThat(isWorthIt(trial, dull())).isTrue();
   }
 
   /** Returns a new string each time, because the trial remembers the last one. */
@@ -136,5 +137,44 @@ final class GzipTest {
     assertThat(Gzip.saves(9, 9)).isFalse();
     assertThat(Gzip.isWorthTrying(1_023)).isFalse();
     assertThat(Gzip.isWorthTrying(1_024)).isTrue();
+  }
+
+  private static boolean isWorthIt(GzipTrial trial, ByteString message) {
+    return trial.decide(message, () -> GzipSections.ONE).isPresent();
+  }
+
+  @Test
+  void repeatsAcrossSectionsDoNotMakeAMessageWorthCompressing() {
+    byte[] secret = new byte[1_000];
+    new Random(1).nextBytes(secret);
+    ByteString twice = ByteString.copyFrom(secret).concat(ByteString.copyFrom(secret));
+
+    assertThat(Gzip.isWorthIt(twice, GzipSections.ONE)).isTrue();
+    assertThat(Gzip.isWorthIt(twice, new GzipSections(List.of(secret.length)))).isFalse();
+  }
+
+  @Test
+  void sectionsAreOrdinaryGzipWhateverTheSizeOfTheWrites() throws Exception {
+    byte[] text = "sorcha ".repeat(1_000).getBytes(StandardCharsets.US_ASCII);
+    var sections = new GzipSections(List.of(1, 64, 128, 129, 6_999));
+    var whole = new ByteArrayOutputStream();
+    var inParts = new ByteArrayOutputStream();
+    try (var first = new SectionedGzip(whole, sections);
+        var second = new SectionedGzip(inParts, sections)) {
+      first.write(text);
+      for (int from = 0; from < text.length; from += 64) {
+        second.write(text, from, Math.min(64, text.length - from));
+      }
+    }
+
+    assertThat(inParts.toByteArray()).isEqualTo(whole.toByteArray());
+    assertThat(Gzip.decoded(whole.toByteArray(), "gzip", text.length)).isEqualTo(text);
+  }
+
+  @Test
+  void fragmentKeepsTheSectionsThatBeginWithinIt() {
+    var sections = new GzipSections(List.of(100, 1_000, 1_500, 2_000));
+
+    assertThat(sections.movedTo(1_020, 1_000, 2_000).starts()).containsExactly(520);
   }
 }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 
 /** Two send queues at the ends of a line with unlimited buffers. Times are virtual seconds. */
@@ -88,7 +89,7 @@ final class PacedLine {
 
     void send(Lane lane, int count, int bytes) {
       for (int i = 0; i < count; i++) {
-        queue.add(lane, List.of(frame(lane, bytes)), false, () -> {});
+        queue.add(lane, List.of(frame(lane, bytes)), Optional.empty(), () -> {});
       }
     }
 

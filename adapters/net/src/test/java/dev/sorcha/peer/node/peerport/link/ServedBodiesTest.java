@@ -150,10 +150,10 @@ final class ServedBodiesTest {
     PeerMessage message =
         PeerMessage.newBuilder().setPayload(ByteString.copyFrom(new byte[1 << 20])).build();
     for (int i = 0; i < 7; i++) {
-      assertThat(queue.add(List.of(message), false)).isTrue();
+      assertThat(queue.add(List.of(message), Optional.empty())).isTrue();
     }
 
-    assertThat(queue.add(List.of(message), false)).isFalse();
+    assertThat(queue.add(List.of(message), Optional.empty())).isFalse();
   }
 
   @Test
@@ -172,7 +172,7 @@ final class ServedBodiesTest {
         };
     OutboundQueue queue = new OutboundQueue(full, new WireBytes(), System::nanoTime);
 
-    assertThat(queue.add(List.of(PeerMessage.getDefaultInstance()), false)).isFalse();
+    assertThat(queue.add(List.of(PeerMessage.getDefaultInstance()), Optional.empty())).isFalse();
 
     AtomicBoolean closed = new AtomicBoolean();
     queue.end(() -> closed.set(true));
