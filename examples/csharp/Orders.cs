@@ -50,8 +50,9 @@ static class Orders
             }
             catch (Refused refused) when (refused.Code == "SUBSCRIBER_SUSPENDED")
             {
-                // The node needed the space. The stream begins with what it can fetch from its peers.
-                await Text(HttpMethod.Post, "/subscribers/" + name + "/resume", "");
+                // The node had to delete unread orders. An operator decides whether to go on without them.
+                Console.Error.WriteLine("waiting for: sorcha-peer subscribers resume " + name);
+                await Task.Delay(5000);
             }
             catch (Refused refused) when (refused.Code == "NOT_SENT")
             {

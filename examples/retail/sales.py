@@ -44,9 +44,6 @@ class Sales:
         shop = message.origin.name
         if message.topic != f"sales.{shop}":
             raise Reject("published in another member's topic")
-        # Such a sale is either forged or was still on its way when its machine was replaced. An operator decides.
-        if message.key_status != "valid" and not message.retry:
-            raise Reject("its key was not valid on arrival; retry it if the sale is genuine")
         sale = fields.payload(message)
         receipt, article = fields.text("receipt", sale.get("receipt")), fields.text("article", sale.get("article"))
         row = (shop, receipt, article, fields.cents("cents", sale.get("cents")))

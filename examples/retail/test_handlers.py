@@ -99,12 +99,6 @@ class SalesTest(FolderTest):
             self.sales.store(each)
         self.assertEqual(self.sales.rows(), [("shop-1", "r1", "tea", 250), ("shop-2", "r1", "tea", 250)])
 
-    def test_a_retired_key_needs_an_operators_retry(self) -> None:
-        with self.assertRaises(Reject):
-            self.sales.store(message(SALE, key_status="retired"))
-        self.sales.store(message(SALE, key_status="retired", retry=True))
-        self.assertEqual(len(self.sales.rows()), 1)
-
     def test_unusual_spaces_and_joiners_are_text(self) -> None:
         articles = ["1\u00a0kg", "\u7dd1\u3000\u8336", "\u0646\u0627\u0646\u200c\u0647\u0627"]
         for number, article in enumerate(articles):

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import dev.sorcha.peer.client.internal.NodeVersion;
 import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.client.internal.Trust;
 import java.io.ByteArrayInputStream;
@@ -78,7 +79,8 @@ final class Api {
 
   /** Returns deliveries in the node's binary form. */
   CompletableFuture<List<Delivery>> page(String path) {
-    return send(Call.get(path), this::wholeBody, PageSource::parse);
+    return send(
+        Call.get(path), this::wholeBody, response -> PageSource.parse(requireGate(response)));
   }
 
   /** Sends a document or a transaction, and returns the document of the answer. */
@@ -121,7 +123,24 @@ final class Api {
             response.statusCode() / 100 == 2
                 ? BodySubscribers.ofInputStream()
                 : BodySubscribers.mapping(wholeBody(response), ByteArrayInputStream::new);
-    return send(Call.get(path), handler, HttpResponse::body);
+    return send(Call.get(path), handler, response -> requireGate(response).body());
+  }
+
+  /** Refuses the deliveries of a node that does not decide which of them are safe to act on. */
+  private static <B> HttpResponse<B> requireGate(HttpResponse<B> response) {
+    if (response.headers().firstValue(NodeVersion.HEADER).isPresent()) {
+      return response;
+    }
+    PeerException refusal =
+        new Refusal(NodeVersion.CODE, NodeVersion.STATUS, NodeVersion.TOO_OLD, -1).exception();
+    if (response.body() instanceof InputStream stream) {
+      try {
+        stream.close();
+      } catch (IOException broken) {
+        refusal.addSuppressed(broken);
+      }
+    }
+    throw refusal;
   }
 
   private BodySubscriber<byte[]> wholeBody(HttpResponse.ResponseInfo response) {

@@ -11,8 +11,8 @@ final class EventReader {
 
   private static final int MAX_PAYLOAD_BYTES = 64 << 20;
 
-  /** A node of 0.2.0 sends the largest payload in one line, as Base64. */
-  private static final int MAX_LINE_BYTES = 88 << 20;
+  /** Far more than the JSON of any event takes. */
+  private static final int MAX_LINE_BYTES = 4 << 20;
 
   private final InputStream in;
   private final byte[] buffer = new byte[64 << 10];

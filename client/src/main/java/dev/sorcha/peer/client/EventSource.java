@@ -2,6 +2,8 @@ package dev.sorcha.peer.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * and their bytes beside it.
  */
 final class EventSource implements Transport.Source {
+
+  private static final Logger LOG = System.getLogger(PeerClient.class.getName());
 
   /** The node sends a line every ten seconds. */
   private static final long MAX_SILENCE_MILLIS = 30_000;
@@ -56,12 +60,18 @@ final class EventSource implements Transport.Source {
 
   private Optional<Gap> pendingGap = Optional.empty();
 
+  /** The position of the notice that has come last, unless a message has followed it. */
+  private long passedThrough;
+
+  /** Whether a notice since the last message has had a gap. Its own event may not be here yet. */
+  private boolean hasPassedGap;
+
   /** Type of the event that is being read; its lines may come apart. */
   private String event = "";
 
   private final StringBuilder data = new StringBuilder();
 
-  /** The raw payload of that event. A node of 0.2.0 puts it into the JSON instead. */
+  /** The raw payload of that event. */
   private Optional<byte[]> payload = Optional.empty();
 
   /** Time of the last line, or since when this waits for one. */
@@ -161,6 +171,13 @@ final class EventSource implements Transport.Source {
     return rows.isEmpty() && messages.isEmpty() ? pendingGap : Optional.empty();
   }
 
+  @Override
+  public long passedThrough() {
+    return rows.isEmpty() && messages.isEmpty() && pendingGap.isEmpty() && !hasPassedGap
+        ? passedThrough
+        : 0;
+  }
+
   private boolean hasRoom(int maxEvents) {
     return stop.isEmpty() && rows.size() + messages.size() < maxEvents && messageBytes < MAX_BYTES;
   }
@@ -178,7 +195,7 @@ final class EventSource implements Transport.Source {
 
   /**
    * Returns the next deliveries by one request; empty if it does not answer with the same ones, as
-   * in a gap after a suspension, or the node is older than such requests.
+   * in a gap after a suspension.
    */
   private List<Delivery> page(long max) {
     List<Delivery> found;
@@ -284,7 +301,10 @@ final class EventSource implements Transport.Source {
       }
     } else if (type.equals("message")) {
       Map<?, ?> message = Json.object(json);
-      add(Message.of(message, raw), Json.number(message, "rewoundAt", 0));
+      byte[] bytes = raw.orElseThrow(() -> new IOException("a message lacks its payload"));
+      add(Message.of(message, bytes), Json.number(message, "rewoundAt", 0));
+    } else if (type.equals("withheld")) {
+      onWithheld(Json.object(json));
     } else if (type.equals("next")) {
       if (previous == null || raw.isEmpty()) {
         throw new IOException("a shortened message lacks its payload or its predecessor");
@@ -305,7 +325,20 @@ final class EventSource implements Transport.Source {
     }
   }
 
+  private void onWithheld(Map<?, ?> notice) {
+    passedThrough = Json.number(notice, "position", 0);
+    hasPassedGap |= notice.containsKey("gap") || notice.containsKey("missing");
+    String reason = Json.text(notice, "withheld", "");
+    LOG.log(
+        reason.equals("expired") ? Level.DEBUG : Level.WARNING,
+        "the node has withheld the message {0}: {1}",
+        Json.text(notice, "id", ""),
+        reason);
+  }
+
   private void add(Message message, long rewoundAt) {
+    passedThrough = 0;
+    hasPassedGap = false;
     previous = Delivery.of(message).withRewoundAt(rewoundAt);
     messages.add(previous);
     messageBytes += message.bytes().length;

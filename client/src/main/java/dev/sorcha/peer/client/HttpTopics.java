@@ -13,14 +13,9 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Maps the calls about topics to the routes of the node's HTTP API. */
 final class HttpTopics {
-
-  private static final String NO_DEADLINES =
-      "the node cannot publish a message with a deadline (expected: a node of version 0.5.0 or"
-          + " later)";
 
   private final Api api;
 
@@ -30,11 +25,7 @@ final class HttpTopics {
 
   CompletableFuture<PublishReceipt> publish(
       String topic, List<OutgoingMessage> messages, String key, Wait wait) {
-    return explainingOlderNode(send(topic, messages, key, wait), messages.stream());
-  }
 
-  private CompletableFuture<PublishReceipt> send(
-      String topic, List<OutgoingMessage> messages, String key, Wait wait) {
     String path = "/api/v1/topics/" + topic;
     Map<String, String> headers = new HashMap<>();
     headers.put("Idempotency-Key", key);
@@ -57,22 +48,6 @@ final class HttpTopics {
     return post(path + route, messages.get(0).bytes(), headers);
   }
 
-  /** Replaces the three ways in which a node before 0.5.0 refuses a deadline with one clear one. */
-  private static <T> CompletableFuture<T> explainingOlderNode(
-      CompletableFuture<T> response, Stream<OutgoingMessage> sent) {
-    return response.exceptionallyCompose(failure -> {
-      PeerException refusal = Api.refusal(failure);
-      String text = String.valueOf(refusal.getMessage());
-      boolean isOlder =
-          (refusal.code().equals("NO_SUCH_PATH")
-                  || text.contains("expiresAt: unknown member")
-                  || text.contains("at most 16 headers"))
-              && sent.anyMatch(it -> it.expiresAt().isPresent());
-      return CompletableFuture.failedFuture(
-          isOlder ? new Refusal("BAD_PARAMETER", 400, NO_DEADLINES, -1).exception() : failure);
-    });
-  }
-
   private CompletableFuture<PublishReceipt> post(
       String path, byte[] body, Map<String, String> headers) {
     return api.post(path, body, headers).thenApply(Json::members).thenApply(HttpTopics::receiptOf);
@@ -88,12 +63,8 @@ final class HttpTopics {
     if (waits) {
       var unused = firstLine.thenAccept(line -> onStored.accept(outcomesOf(line, batches)));
     }
-    return explainingOlderNode(
-            api.postForLines(
-                "/api/v1/messages" + wait.query(), BulkEncoder.encode(batches), firstLine),
-            batches.stream()
-                .flatMap(batch -> batch.groups().stream())
-                .flatMap(group -> group.messages().stream()))
+    return api.postForLines(
+            "/api/v1/messages" + wait.query(), BulkEncoder.encode(batches), firstLine)
         .thenApply(
             text -> outcomesOf(text.lines().skip(waits ? 1 : 0).findFirst().orElse(""), batches));
   }

@@ -170,15 +170,14 @@ final class HttpTransport implements Transport {
                 + "&strangers="
                 + query.withStrangers()
                 + "&raw=true&compact=true&gaps=true&";
+    if (!query.terms().accepted().isEmpty()) {
+      route += "accept=" + String.join(",", query.terms().words()) + "&";
+    }
     if (query.subscriber().isEmpty() && !query.topics().isEmpty()) {
       return events(route + "after=" + query.after() + "&afterId=" + query.afterHash());
     }
     if (query.subscriber().isEmpty()) {
-      return new PageSource(
-          api,
-          query.after(),
-          query.afterHash(),
-          after -> events("transactions/stream?after=" + after));
+      return new PageSource(api, query.after(), query.afterHash());
     }
     route += "subscriber=" + query.subscriber().get();
     if (query.after() >= 0) {
@@ -186,6 +185,9 @@ final class HttpTransport implements Transport {
     }
     if (query.since().isPresent()) {
       route += "&since=" + Math.max(0, query.since().get().toEpochMilli());
+    }
+    if (query.terms().countsExcess() && !query.topics().isEmpty()) {
+      route += "&countExcess=true";
     }
     if (query.isShared()) {
       route +=
@@ -203,7 +205,7 @@ final class HttpTransport implements Transport {
     try {
       return EventSource.open(api, retrier, route).join();
     } catch (CompletionException failure) {
-      throw Signers.explained(Api.refusal(failure));
+      throw Api.refusal(failure);
     }
   }
 
@@ -277,8 +279,15 @@ final class HttpTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<?> resume(String subscriber) {
-    return post(SUBSCRIBERS + "/" + subscriber + "/resume", "");
+  public CompletableFuture<?> confirmGap(String subscriber, long through) {
+    return postAcknowledgement(subscriber, "\"gap\":" + through, OptionalLong.empty());
+  }
+
+  @Override
+  public CompletableFuture<?> countExpired(String subscriber, long position) {
+    return post(
+        SUBSCRIBERS + "/" + subscriber + "/rejections?expired=true",
+        "{\"position\":" + position + ",\"reason\":\"expired\"}");
   }
 
   @Override

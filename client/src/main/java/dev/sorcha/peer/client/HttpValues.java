@@ -41,7 +41,7 @@ final class HttpValues {
     return api.sendJson(method, PATH + topic, body)
         .handle((response, failure) -> {
           if (failure != null) {
-            throw explained(Api.refusal(failure));
+            throw Api.refusal(failure);
           }
           Map<?, ?> json = Json.members(response);
           requireValid(json.get("version") instanceof Long);
@@ -72,7 +72,7 @@ final class HttpValues {
           if (refusal.status() == NOT_MODIFIED && !after.isEmpty()) {
             return Optional.empty();
           }
-          throw explained(refusal);
+          throw refusal;
         });
     var unused = result.whenComplete((table, failure) -> request.cancel(true));
     return result;
@@ -82,15 +82,6 @@ final class HttpValues {
     if (!value.isEmpty()) {
       query.add(name + "=" + URLEncoder.encode(value, UTF_8).replace("+", "%20"));
     }
-  }
-
-  /** Adds the remedy to the refusal of a node that lacks the routes. */
-  private static PeerException explained(PeerException refusal) {
-    if (!refusal.code().equals("NO_SUCH_PATH")) {
-      return refusal;
-    }
-    String detail = "the node has no tables of values (expected: a node of version 0.5.0 or later)";
-    return new Refusal(refusal.code(), refusal.status(), detail, -1).exception();
   }
 
   /** The page of a proxy must not pass for an empty table. */

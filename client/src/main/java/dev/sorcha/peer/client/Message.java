@@ -2,7 +2,6 @@ package dev.sorcha.peer.client;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -99,9 +98,11 @@ public record Message(
   public enum KeyStatus {
     /** It was admitted to publish. */
     VALID,
+    /** It signed the message before it was retired, and the node fetched that while catching up. */
+    FORMER,
     /** It had been replaced, removed or revoked. */
     RETIRED,
-    /** The node cannot tell, as in an open network, or is older than 0.3.0. */
+    /** The node cannot tell, as in an open network. */
     UNKNOWN;
 
     /** Returns the name in the APIs. */
@@ -111,7 +112,12 @@ public record Message(
 
     /** Reads a name of the APIs. One of a later version counts as unknown. */
     public static KeyStatus of(String word) {
-      return word.equals("valid") ? VALID : word.equals("retired") ? RETIRED : UNKNOWN;
+      return switch (word) {
+        case "valid" -> VALID;
+        case "former" -> FORMER;
+        case "retired" -> RETIRED;
+        default -> UNKNOWN;
+      };
     }
   }
 
@@ -221,8 +227,8 @@ public record Message(
         keyStatus);
   }
 
-  /** Reads the node's JSON, which has the payload unless that came raw. */
-  static Message of(Map<?, ?> json, Optional<byte[]> raw) {
+  /** Reads the node's JSON. */
+  static Message of(Map<?, ?> json, byte[] payload) {
     Map<String, String> headers = new TreeMap<>();
     Json.members(json.get("headers"))
         .forEach((name, value) -> headers.put(String.valueOf(name), String.valueOf(value)));
@@ -243,7 +249,7 @@ public record Message(
             ? headers
             : new ExpiringHeaders(
                 headers, Instant.ofEpochMilli(deadline), Json.flag(json, "expired")),
-        raw.orElseGet(() -> payloadOf(json)),
+        payload,
         Json.list(json, "missing").stream()
             .map(Json::members)
             .map(it ->
@@ -283,12 +289,6 @@ public record Message(
         idempotencyKey.isEmpty() ? 0 : requestIndex + 1,
         false,
         keyStatus);
-  }
-
-  private static byte[] payloadOf(Map<?, ?> json) {
-    return json.get("text") instanceof String text
-        ? text.getBytes(StandardCharsets.UTF_8)
-        : Base64.getDecoder().decode(Json.text(json, "data", ""));
   }
 
   static Origin originOf(@Nullable Object json) {

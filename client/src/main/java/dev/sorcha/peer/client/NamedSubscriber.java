@@ -2,6 +2,7 @@ package dev.sorcha.peer.client;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,7 +30,10 @@ public final class NamedSubscriber {
   private final Transport.Query query;
   private final FailurePolicy policy;
   private final boolean skipsEnvelopes;
-  private final boolean countsExcess;
+
+  /** Whether {@link #accepting} has overridden what {@link #onGap} implies. */
+  private final boolean isAcceptChosen;
+
   private final java.util.function.Consumer<? super Gap> gapListener;
   private final java.util.function.Consumer<? super Throwable> errorListener;
 
@@ -51,8 +55,8 @@ public final class NamedSubscriber {
       java.util.function.Consumer<? super Gap> gapListener,
       java.util.function.Consumer<? super Throwable> errorListener,
       boolean skipsEnvelopes,
-      boolean countsExcess) {
-    this.countsExcess = countsExcess;
+      boolean isAcceptChosen) {
+    this.isAcceptChosen = isAcceptChosen;
     this.skipsEnvelopes = skipsEnvelopes;
     this.client = client;
     this.query = query;
@@ -89,18 +93,9 @@ public final class NamedSubscriber {
       throw new IllegalArgumentException(
           "ackTimeout: " + ackTimeout + " (expected: 1 second to 1 hour)");
     }
-    Transport.Query shared =
-        new Transport.Query(
-            query.subscriber(),
-            query.after(),
-            "",
-            prefetch,
-            Duration.ofSeconds(ackTimeout.toSeconds()),
-            query.topics(),
-            query.withStrangers(),
-            query.since());
+    Transport.Query shared = query.shared(prefetch, Duration.ofSeconds(ackTimeout.toSeconds()));
     return new NamedSubscriber(
-        client, shared, policy, gapListener, errorListener, skipsEnvelopes, countsExcess);
+        client, shared, policy, gapListener, errorListener, skipsEnvelopes, isAcceptChosen);
   }
 
   /**
@@ -118,7 +113,7 @@ public final class NamedSubscriber {
         gapListener,
         errorListener,
         skipsEnvelopes,
-        countsExcess);
+        isAcceptChosen);
   }
 
   /** Lets a new name start with the first item that reached the node at this time or later. */
@@ -130,7 +125,7 @@ public final class NamedSubscriber {
         gapListener,
         errorListener,
         skipsEnvelopes,
-        countsExcess);
+        isAcceptChosen);
   }
 
   /**
@@ -158,23 +153,57 @@ public final class NamedSubscriber {
         gapListener,
         errorListener,
         skipsEnvelopes,
-        countsExcess);
+        isAcceptChosen);
   }
 
   /** Lets {@link #consume} acknowledge {@linkplain Delivery#isEnvelope envelopes} unhandled. */
   public NamedSubscriber withoutEnvelopes() {
     return new NamedSubscriber(
-        client, query, policy, gapListener, errorListener, true, countsExcess);
+        client, query, policy, gapListener, errorListener, true, isAcceptChosen);
   }
 
   /**
    * Lets the node only count the rejected messages beyond their origin's share, so that one origin
-   * cannot stop this subscriber. Those cannot be retried. By default, and with a node before 0.4.0,
-   * a consumer waits for an operator once the node has no room for copies.
+   * cannot stop this subscriber. Those cannot be retried. By default, a consumer waits for an
+   * operator once the node has no room for copies.
    */
   public NamedSubscriber countExcessRejections() {
+    return with(query.terms().countingExcess());
+  }
+
+  /**
+   * Sets what the node does not keep from this reader, whatever {@link #onGap} implies. By default
+   * it counts expired messages, sets late and retired ones aside for an operator, and suspends the
+   * subscriber at a loss of its unread items.
+   */
+  public NamedSubscriber accepting(Accept... kinds) {
     return new NamedSubscriber(
-        client, query, policy, gapListener, errorListener, skipsEnvelopes, true);
+        client,
+        query.with(query.terms().accepting(List.of(kinds))),
+        policy,
+        gapListener,
+        errorListener,
+        skipsEnvelopes,
+        true);
+  }
+
+  NamedSubscriber alsoAccepting(Accept... kinds) {
+    return with(query.terms().alsoAccepting(kinds));
+  }
+
+  boolean accepts(Accept kind) {
+    return query.terms().accepted().contains(kind);
+  }
+
+  private NamedSubscriber with(Transport.Terms terms) {
+    return new NamedSubscriber(
+        client,
+        query.with(terms),
+        policy,
+        gapListener,
+        errorListener,
+        skipsEnvelopes,
+        isAcceptChosen);
   }
 
   /** Sets what {@link #consume} does when the handler throws. By default it retries for ever. */
@@ -186,12 +215,13 @@ public final class NamedSubscriber {
         gapListener,
         errorListener,
         skipsEnvelopes,
-        countsExcess);
+        isAcceptChosen);
   }
 
   /**
    * Sets a listener that {@link #consume} calls before each attempt at a delivery that follows a
-   * gap. If it throws, the attempt has failed. Gaps are logged in any case.
+   * gap. If it throws, the attempt has failed. Gaps are logged in any case. A subscriber with this
+   * listener accepts a {@linkplain Accept#LOSS loss}, instead of staying suspended.
    *
    * <p>If nothing follows a gap yet, the listener gets it at once, also from {@link #deliveries}.
    * In topics, that replaces the later calls.
@@ -199,12 +229,12 @@ public final class NamedSubscriber {
   public NamedSubscriber onGap(java.util.function.Consumer<? super Gap> listener) {
     return new NamedSubscriber(
         client,
-        query,
+        isAcceptChosen ? query : query.with(query.terms().alsoAccepting(Accept.LOSS)),
         policy,
         Objects.requireNonNull(listener),
         errorListener,
         skipsEnvelopes,
-        countsExcess);
+        isAcceptChosen);
   }
 
   /**
@@ -220,7 +250,7 @@ public final class NamedSubscriber {
         gapListener,
         Objects.requireNonNull(listener),
         skipsEnvelopes,
-        countsExcess);
+        isAcceptChosen);
   }
 
   static void reportUncaught(Throwable error) {
@@ -240,7 +270,8 @@ public final class NamedSubscriber {
    * Passes each delivery to a handler, on a thread of its own, and acknowledges it in the
    * background when the handler returns. If the handler throws an exception, the {@linkplain
    * #onFailure policy} applies; an {@link Error} ends the consumer. It continues after a lost
-   * connection, a restart of the node or a suspension, as {@link #deliveries} does.
+   * connection or a restart of the node, and waits while it is suspended, as {@link #deliveries}
+   * does.
    *
    * <p>Returns after the first attempt to connect. If the node was reachable, the consumer gets
    * everything that is submitted from then on.
@@ -266,9 +297,10 @@ public final class NamedSubscriber {
   /**
    * Returns the deliveries after the last acknowledged one; for a new name, those after the node's
    * newest. Unless both are shared, a second reader of the same name ends the first one with {@link
-   * PeerException.SubscriberTaken}. A suspended subscriber is resumed, if the token has the right
-   * {@code operate} or is bound to it; the bytes of some deliveries may be missing then, and the
-   * next delivery has the {@linkplain Delivery#gap gap}.
+   * PeerException.SubscriberTaken}. A suspended subscriber waits until an operator resumes it,
+   * unless it {@linkplain #accepting accepts} the loss. That needs a token that may resume it. The
+   * bytes of some deliveries may be missing then, and the next delivery has the {@linkplain
+   * Delivery#gap gap}.
    */
   public Flow.Publisher<Delivery> deliveries() {
     return client.publisher(query, gapListener);
@@ -325,7 +357,7 @@ public final class NamedSubscriber {
         gapListener,
         errorListener,
         skipsEnvelopes,
-        countsExcess);
+        isAcceptChosen);
   }
 
   /** Half of the window stays free, so that the stream continues during the request. */
@@ -365,14 +397,24 @@ public final class NamedSubscriber {
    */
   public CompletionStage<Void> reject(Delivery delivery, String reason) {
     if (delivery.message().isPresent()) {
-      return client.reject(name(), delivery.sequence(), shortened(reason), countsExcess);
+      return client.reject(
+          name(), delivery.sequence(), shortened(reason), query.terms().countsExcess());
     }
     return client
         .giveUp(delivery.hash(), new Verdict(name(), false, shortened(reason)))
         .exceptionallyCompose(failure ->
             Api.refusal(failure) instanceof PeerException.MissingRight
-                ? client.reject(name(), delivery.sequence(), shortened(reason), countsExcess)
+                ? client.reject(
+                    name(), delivery.sequence(), shortened(reason), query.terms().countsExcess())
                 : CompletableFuture.failedFuture(failure));
+  }
+
+  /**
+   * Lets the node count a message that has {@linkplain Message#isExpired expired} since it was
+   * sent. Acknowledge it afterwards. {@link TopicSubscriber#consume} does both by itself.
+   */
+  public CompletionStage<Void> reportExpired(Delivery delivery) {
+    return client.countExpired(name(), delivery.sequence());
   }
 
   /**

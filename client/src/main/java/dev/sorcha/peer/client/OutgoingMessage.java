@@ -90,7 +90,7 @@ public final class OutgoingMessage {
   /**
    * Sets a deadline, after which {@linkplain TopicSubscriber#onExpired consumers} no longer act on
    * the message. It is still stored and delivered. To repeat a message {@linkplain #withKey with a
-   * key}, give it the same deadline. A node before 0.5.0 refuses the message.
+   * key}, give it the same deadline.
    *
    * @param deadline is rounded down to milliseconds, and may have passed
    */

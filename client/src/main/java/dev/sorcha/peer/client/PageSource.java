@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Reads deliveries after a cursor, with their bytes, one page after the other. */
 final class PageSource implements Transport.Source {
@@ -32,17 +30,11 @@ final class PageSource implements Transport.Source {
 
   private CompletableFuture<List<Delivery>> page = new CompletableFuture<>();
   private boolean closed;
-  private final LongFunction<Transport.Source> eventsAfter;
-
-  /** Replaces the pages if the node is older than they are. */
-  private Transport.@Nullable Source events;
 
   /**
    * @param cursorHash hash of the transaction at the cursor, which the node compares; may be empty
-   * @param eventsAfter opens an event stream after a cursor
    */
-  PageSource(Api api, long cursor, String cursorHash, LongFunction<Transport.Source> eventsAfter) {
-    this.eventsAfter = eventsAfter;
+  PageSource(Api api, long cursor, String cursorHash) {
     this.cursorHash = cursorHash;
     this.api = api;
     this.cursor = cursor;
@@ -51,26 +43,7 @@ final class PageSource implements Transport.Source {
 
   @Override
   public List<Delivery> next(long max) {
-    Transport.Source fallback = events;
-    if (fallback != null) {
-      return fallback.next(max);
-    }
-    try {
-      return nextPage(max);
-    } catch (PeerException.BadHash olderNode) {
-      // It takes the word "batch" for a hash.
-      Transport.Source opened = eventsAfter.apply(cursor);
-      synchronized (this) {
-        events = opened;
-        if (closed) {
-          opened.close();
-        }
-      }
-      return List.of();
-    }
-  }
 
-  private List<Delivery> nextPage(long max) {
     CompletableFuture<List<Delivery>> asked;
     synchronized (this) {
       if (closed) {
@@ -125,8 +98,5 @@ final class PageSource implements Transport.Source {
   public synchronized void close() {
     closed = true;
     page.cancel(true);
-    if (events != null) {
-      events.close();
-    }
   }
 }

@@ -86,7 +86,7 @@ public interface Peer extends AutoCloseable {
   NamedSubscriber subscriber(String name);
 
   /**
-   * Returns a topic, whose messages have a sender and an order. It needs a node of 0.2.0 or later.
+   * Returns a topic, whose messages have a sender and an order.
    *
    * @param patterns a name such as {@code stock.eu}. For reading it may also be a prefix such as
    *     {@code stock.*}, {@code *} for all, or several of these with commas
@@ -105,8 +105,7 @@ public interface Peer extends AutoCloseable {
   }
 
   /**
-   * Returns a page of those topics. A node of 0.2.0 ignores the arguments, and returns its whole
-   * list.
+   * Returns a page of those topics.
    *
    * @param patterns as for {@link #topic}
    * @param after {@link TopicPage#next} of the previous page; empty for the first one
@@ -117,7 +116,7 @@ public interface Peer extends AutoCloseable {
   }
 
   /**
-   * Returns the node's own table of values in a topic. It needs a node of 0.5.0 or later.
+   * Returns the node's own table of values in a topic.
    *
    * @param topic one name, such as {@code all.prices}
    */
@@ -140,7 +139,7 @@ public interface Peer extends AutoCloseable {
   /** Removes a subscriber with its cursor, and ends its consumers. */
   CompletionStage<Void> removeSubscriber(String name);
 
-  /** Removes a subscriber, and returns what it had left; empty from a node of 0.2.0 or earlier. */
+  /** Removes a subscriber, and returns what it had left. */
   default CompletionStage<Optional<RemovedSubscriber>> removeSubscriberWithReport(String name) {
     return removeSubscriber(name).thenApply(removed -> Optional.empty());
   }

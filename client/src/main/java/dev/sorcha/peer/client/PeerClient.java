@@ -163,6 +163,10 @@ public final class PeerClient implements Peer {
         () -> transport.reject(name, position, reason, countsExcess).thenRun(() -> {}));
   }
 
+  CompletionStage<Void> countExpired(String name, long position) {
+    return retrier.retried(() -> transport.countExpired(name, position).thenRun(() -> {}));
+  }
+
   @Override
   public CompletionStage<List<SubscriberStatus>> subscribers() {
     return retrier.retried(transport::subscribers);
@@ -298,7 +302,10 @@ public final class PeerClient implements Peer {
       Transport.Query query, java.util.function.Consumer<? super Gap> onGap) {
     return subscriber -> {
       ResumingSource source = source(query);
-      source.onGap(onGap);
+      source.onGap(gap -> {
+        onGap.accept(gap);
+        source.confirm(gap);
+      });
       DeliverySubscription subscription = new DeliverySubscription(source, subscriber);
       subscriptions.add(subscription);
       if (closed.get()) {

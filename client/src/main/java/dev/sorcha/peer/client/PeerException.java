@@ -77,7 +77,7 @@ public class PeerException extends RuntimeException {
   /**
    * Returns the missing transactions behind {@link CursorTooOld} or {@link SubscriberSuspended}. A
    * reader with its own cursor that accepts the loss continues after {@link Gap#through}. Empty for
-   * other refusals, and with an older node.
+   * other refusals.
    */
   public final Optional<Gap> gap() {
     return Optional.ofNullable(gap);
@@ -196,7 +196,7 @@ public class PeerException extends RuntimeException {
   }
 
   /**
-   * The subscriber was away for too long, and the token may not resume it. An operator can: {@code
+   * The subscriber has lost unread items. Its readers wait until an operator resumes it: {@code
    * sorcha-peer subscribers resume NAME}.
    */
   public static final class SubscriberSuspended extends PeerException {

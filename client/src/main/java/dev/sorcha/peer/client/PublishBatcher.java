@@ -40,12 +40,6 @@ final class PublishBatcher {
 
   private static final int MAX_BULK_TOPICS = 256;
 
-  /** The limit for a batch to a node without bulk requests. */
-  private static final int MAX_FALLBACK_BYTES = 256 << 10;
-
-  /** After this time the client asks again, because the node may have been upgraded. */
-  private static final Duration FALLBACK_TIME = Duration.ofMinutes(1);
-
   /** Limits for bulk requests with the same wait: before the node's fsync, and in total. */
   private static final int MAX_UNSTORED_REQUESTS = 2;
 
@@ -92,7 +86,6 @@ final class PublishBatcher {
   private boolean closed;
 
   private boolean isSending;
-  private long fallbackEndNanos = System.nanoTime();
 
   /** Lowered when the node finds a request too large. */
   private int maxRequestBytes = MAX_BULK_BYTES;
@@ -213,19 +206,19 @@ final class PublishBatcher {
 
   private synchronized Request take(Lane lane) {
     TopicQueue.Waiting first = lane.next().first();
-    boolean isBulk = first.bytes() <= maxRequestBytes && System.nanoTime() - fallbackEndNanos >= 0;
-    int maxBytes = isBulk ? maxRequestBytes : Math.min(maxRequestBytes, MAX_FALLBACK_BYTES);
+    boolean isBulk = first.bytes() <= maxRequestBytes;
+
     List<TopicQueue.OpenBatch> batches = new ArrayList<>();
     int bytes = 0;
     do {
-      TopicQueue.OpenBatch batch = lane.next().take(maxBytes - bytes, isBulk);
+      TopicQueue.OpenBatch batch = lane.next().take(maxRequestBytes - bytes);
       lane.ready.remove(batch.queue());
       batches.add(batch);
       bytes += batch.bytes;
     } while (isBulk
         && batches.size() < MAX_BULK_TOPICS
         && !lane.ready.isEmpty()
-        && lane.next().first().bytes() <= maxBytes - bytes);
+        && lane.next().first().bytes() <= maxRequestBytes - bytes);
     lane.wasBatched = batches.size() > 1 || batches.get(0).size() > 1;
     if (isBulk) {
       lane.unstored++;
@@ -344,7 +337,7 @@ final class PublishBatcher {
       @Nullable Throwable failure) {
     boolean isResent =
         failure instanceof PeerException refusal
-            && adaptTo(refusal, request, wasRetried)
+            && adaptTo(refusal, request)
             && !batch.awaitsCopies();
     batch.end(isResent ? null : failure, wasRetried);
     TopicQueue queue = batch.queue();
@@ -359,22 +352,11 @@ final class PublishBatcher {
     return ended;
   }
 
-  /** Returns whether only the form of a request was refused, and changes that for the next ones. */
-  private synchronized boolean adaptTo(PeerException refusal, Request request, boolean wasRetried) {
+  /** Returns whether only the size of a request was refused, and lowers that for the next ones. */
+  private synchronized boolean adaptTo(PeerException refusal, Request request) {
     if (refusal.status() == 413
         && (request.batches().size() > 1 || request.batches().get(0).size() > 1)) {
       maxRequestBytes = Math.min(maxRequestBytes, request.bytes() / 2);
-      return true;
-    }
-    boolean lacksRoute =
-        switch (refusal.code()) {
-          case "METHOD_NOT_ALLOWED", "NO_SUCH_PATH" -> true;
-          // A proxy may have let an earlier attempt through, which new keys would duplicate.
-          case "HTTP_403", "HTTP_404", "HTTP_405" -> !wasRetried;
-          default -> false;
-        };
-    if (lacksRoute && request.isBulk()) {
-      fallbackEndNanos = System.nanoTime() + FALLBACK_TIME.toNanos();
       return true;
     }
     return false;

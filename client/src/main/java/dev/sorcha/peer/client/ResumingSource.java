@@ -14,8 +14,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads deliveries across interruptions: a lost connection, a restart of the node, a suspension.
- * One thread reads, and any thread may close it.
+ * Reads deliveries across interruptions: a lost connection, a restart of the node, or a suspension
+ * until it ends. One thread reads, and any thread may close it.
  */
 final class ResumingSource implements Transport.Source {
 
@@ -37,6 +37,10 @@ final class ResumingSource implements Transport.Source {
   private volatile Runnable onMoved = () -> {};
   private volatile java.util.function.Consumer<? super Gap> onGap = gap -> {};
   private Optional<Gap> reportedGap = Optional.empty();
+  private volatile Optional<Gap> confirmedGap = Optional.empty();
+
+  /** Whether the node has that confirmation. It forgets it with the stream. */
+  private volatile boolean isConfirmed;
 
   /** Whether an operator has moved the subscriber since the last delivery. */
   private boolean isMoved;
@@ -63,6 +67,27 @@ final class ResumingSource implements Transport.Source {
     onGap = listener;
   }
 
+  /**
+   * Tells the node that the application has learned of a gap, so that the cursor may pass the items
+   * that were withheld there. Any thread may call it.
+   */
+  void confirm(Gap gap) {
+    confirmedGap = Optional.of(gap);
+    isConfirmed = true;
+    query
+        .subscriber()
+        .ifPresent(name -> {
+          var unused =
+              transport
+                  .confirmGap(name, gap.through())
+                  .whenComplete((cursor, failure) -> {
+                    if (failure != null) {
+                      isConfirmed = false;
+                    }
+                  });
+        });
+  }
+
   /** Lets the next read begin a new stream. Any thread may call it. */
   void reconnectSoon() {
     isStale.set(true);
@@ -86,12 +111,17 @@ final class ResumingSource implements Transport.Source {
       if (gap.isPresent() && !gap.equals(reportedGap)) {
         reportedGap = gap;
         onGap.accept(gap.get());
+      } else if (gap.isPresent() && gap.equals(confirmedGap) && !isConfirmed) {
+        confirm(gap.get());
       }
       List<Delivery> deliveries = open.next(max);
       resumption.onProgress();
       if (!deliveries.isEmpty()) {
         Delivery last = deliveries.get(deliveries.size() - 1);
         resumption.advanceTo(new Resumption.Cursor(last.sequence(), last.hash()));
+      }
+      if (open.passedThrough() > 0) {
+        resumption.advanceTo(new Resumption.Cursor(open.passedThrough(), ""));
       }
       return query.subscriber().isEmpty() ? deliveries : announced(confirmed(deliveries));
     } catch (PeerException refusal) {
@@ -167,6 +197,7 @@ final class ResumingSource implements Transport.Source {
                     .map(at -> query.startingAfter(at.sequence(), at.id()))
                     .orElse(query));
         connection = open;
+        isConfirmed = false;
         resumption.onConnected();
       } finally {
         firstAttempt.complete(null);
@@ -193,14 +224,6 @@ final class ResumingSource implements Transport.Source {
   }
 
   private void recover(PeerException refusal) {
-    if (refusal instanceof PeerException.SubscriberSuspended && query.subscriber().isPresent()) {
-      resume(query.subscriber().get(), refusal);
-    } else {
-      awaitRetry(refusal);
-    }
-  }
-
-  private void awaitRetry(PeerException refusal) {
     var listener =
         new Resumption.Listener() {
           @Override
@@ -208,6 +231,17 @@ final class ResumingSource implements Transport.Source {
             LOG.log(Level.INFO, "{0}", refusal.getMessage());
             isMoved = true;
             onMoved.run();
+          }
+
+          @Override
+          public void onSuspended() {
+            LOG.log(
+                Level.WARNING,
+                query.terms().accepted().contains(Accept.LOSS)
+                    ? "reconnecting to accept a loss: {0}"
+                    : "waiting for ''sorcha-peer subscribers resume {1}'': {0}",
+                refusal.getMessage(),
+                query.subscriber().orElse(""));
           }
 
           @Override
@@ -220,17 +254,6 @@ final class ResumingSource implements Transport.Source {
         };
     if (!resumption.recover(refusal.attempt(), listener)) {
       throw refusal;
-    }
-  }
-
-  /** Accepts the gap, which the next delivery reports. */
-  private void resume(String name, PeerException suspended) {
-    LOG.log(Level.WARNING, "resuming subscriber {0}: {1}", name, suspended.getMessage());
-    try {
-      transport.resume(name).join();
-    } catch (CompletionException failure) {
-      PeerException refusal = Api.refusal(failure);
-      awaitRetry(refusal instanceof PeerException.MissingRight ? suspended : refusal);
     }
   }
 

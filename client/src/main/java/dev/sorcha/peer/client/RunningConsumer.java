@@ -56,24 +56,12 @@ final class RunningConsumer implements Consumer {
   /** Whether close gave up on the handler, whose result then no longer counts. */
   private volatile boolean abandoned;
 
-  /** Rejects a delivery at once, whatever the policy is. */
-  static final class Unwanted extends Exception {
+  /** Gives up on a message that has expired since it was sent, whatever the policy is. */
+  static final class Expired extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final boolean countsExcess;
-
-    Unwanted(String reason) {
-      this(reason, false);
-    }
-
-    private Unwanted(String reason, boolean countsExcess) {
-      super(reason, null, false, false);
-      this.countsExcess = countsExcess;
-    }
-
-    /** After an absence, any number of messages may have expired. They must not stop a consumer. */
-    static Unwanted expired() {
-      return new Unwanted("expired", true);
+    Expired() {
+      super("expired", null, false, false);
     }
   }
 
@@ -147,6 +135,7 @@ final class RunningConsumer implements Consumer {
     try {
       subscriber.reportGap(gap);
       reportedGap = Optional.of(gap);
+      source.confirm(gap);
     } catch (RuntimeException thrown) {
       LOG.log(
           Level.WARNING,
@@ -157,7 +146,7 @@ final class RunningConsumer implements Consumer {
 
   /** Returns false if the node has taken the delivery back. */
   private boolean extend(DeliveryQueue.Entry entry) {
-    // A node that is away, or older than this request, must not keep the handler from working.
+    // A node that is away must not keep the handler from working.
     return subscriber
         .extend(entry.delivery.sequence())
         .exceptionally(refusal -> true)
@@ -183,7 +172,7 @@ final class RunningConsumer implements Consumer {
       return;
     }
     if (thrown.isEmpty() || givesUp(entry, thrown.get())) {
-      rejections = thrown.isEmpty() ? 0 : rejections + (thrown.get() instanceof Unwanted ? 0 : 1);
+      rejections = thrown.isEmpty() ? 0 : rejections + (thrown.get() instanceof Expired ? 0 : 1);
       inbox.remove(entry);
       acknowledge(delivery.sequence(), delivery.rewoundAt());
       if (thrown.isPresent()) {
@@ -266,7 +255,7 @@ final class RunningConsumer implements Consumer {
   private boolean givesUp(DeliveryQueue.Entry entry, Exception thrown) {
     DeliveryQueue.Failures failures = entry.failures;
     failures.all++;
-    if (thrown instanceof Unwanted) {
+    if (thrown instanceof Expired) {
       return reject(entry.delivery, thrown);
     }
     String what = subscriber.name() + " failed to handle " + entry.delivery;
@@ -291,12 +280,12 @@ final class RunningConsumer implements Consumer {
   }
 
   private boolean reject(Delivery delivery, Exception thrown) {
-    NamedSubscriber rejecting =
-        thrown instanceof Unwanted unwanted && unwanted.countsExcess
-            ? subscriber.countExcessRejections()
-            : subscriber;
     try {
-      rejecting.reject(delivery, reasonOf(thrown)).toCompletableFuture().join();
+      (thrown instanceof Expired
+              ? subscriber.reportExpired(delivery)
+              : subscriber.reject(delivery, reasonOf(thrown)))
+          .toCompletableFuture()
+          .join();
     } catch (CompletionException refused) {
       PeerException refusal = Api.refusal(refused);
       if (refusal.isTemporary()) {
@@ -307,7 +296,11 @@ final class RunningConsumer implements Consumer {
         throw refusal;
       }
     }
-    LOG.log(Level.WARNING, "{0} rejected {1}", subscriber.name(), delivery);
+    LOG.log(
+        Level.WARNING,
+        thrown instanceof Expired ? "{0} passed the expired {1}" : "{0} rejected {1}",
+        subscriber.name(),
+        delivery);
     return true;
   }
 

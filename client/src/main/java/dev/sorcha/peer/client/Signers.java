@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The signers that a reader trusts. Requests name them among their topics, so that a node which
- * cannot filter refuses them.
+ * The signers that a reader trusts. Requests name them among their topics.
  *
  * @param origins empty for all
  */
@@ -16,7 +15,6 @@ record Signers(List<String> origins, boolean validKeysOnly) {
   private static final int MAX_ORIGINS = 64;
   private static final Pattern ORIGIN =
       Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}|[0-9a-f]{64}");
-  private static final Pattern TAKEN_FOR_A_TOPIC = Pattern.compile("topic: '(origin:|key:valid')");
 
   Signers from(String... chosen) {
     List<String> all = List.of(chosen);
@@ -47,15 +45,5 @@ record Signers(List<String> origins, boolean validKeysOnly) {
     StringBuilder terms = new StringBuilder(patterns);
     origins.forEach(origin -> terms.append(",origin:").append(origin));
     return terms + (validKeysOnly ? ",key:valid" : "");
-  }
-
-  /** Adds the remedy to the refusal of a node that cannot filter. */
-  static PeerException explained(PeerException refusal) {
-    if (refusal instanceof PeerException.BadTopic
-        && TAKEN_FOR_A_TOPIC.matcher(String.valueOf(refusal.getMessage())).find()) {
-      String detail = "the node cannot filter by origin or key: upgrade it to 0.3.0 or later";
-      return new Refusal(refusal.code(), refusal.status(), detail, -1).exception();
-    }
-    return refusal;
   }
 }

@@ -30,9 +30,6 @@ final class SubmissionBatcher {
 
   private static final int BATCH_BYTES = 1 << 20;
 
-  /** Refusals of the batch by nodes that take only one transaction a request. */
-  private static final Set<String> NO_BATCHES = Set.of("NO_SUCH_PATH", "METHOD_NOT_ALLOWED");
-
   /** The limit of pending submissions that need a request of their own. */
   private static final int MAX_SINGLE = 64;
 
@@ -58,7 +55,7 @@ final class SubmissionBatcher {
   private long heldBytes;
   private int requests;
   private int failures;
-  private int maxInRequest = BATCH_TRANSACTIONS;
+
   private int maxRequestBytes = BATCH_BYTES;
   private boolean paused;
   private boolean closed;
@@ -156,7 +153,7 @@ final class SubmissionBatcher {
     if (paused || requests == MAX_REQUESTS) {
       return List.of();
     }
-    List<Waiting> next = queue.take(maxInRequest, maxRequestBytes);
+    List<Waiting> next = queue.take(BATCH_TRANSACTIONS, maxRequestBytes);
     if (!next.isEmpty()) {
       requests++;
     }
@@ -185,9 +182,7 @@ final class SubmissionBatcher {
         } else if (refusal.isTemporary()) {
           reason = refusal;
           queue.addFirst(sent.get(i));
-        } else if (sent.size() > 1 && NO_BATCHES.contains(refusal.code())) {
-          maxInRequest = 1;
-          queue.addFirst(sent.get(i));
+
         } else if (sent.size() > 1 && isRequestRefused && refusal.status() == 413) {
           // Only the batch is too large, for example for a proxy.
           isTooLarge = true;
@@ -209,7 +204,7 @@ final class SubmissionBatcher {
         for (Waiting late : queue.removeWhile(each -> each.deadlineNanos - retryNanos < 0)) {
           known.add(new Answer(late, reason));
         }
-        pause(reason, pauseMillis);
+        pause(pauseMillis);
       }
     }
     // The next request must not wait for the callbacks of this one.
@@ -217,15 +212,11 @@ final class SubmissionBatcher {
     complete(known);
   }
 
-  private void pause(PeerException reason, long millis) {
+  private void pause(long millis) {
     if (!paused && !queue.isEmpty()) {
       paused = true;
       failures++;
       retrier.later(millis, this::resume);
-    }
-    if (reason instanceof PeerException.Unreachable) {
-      // Perhaps a newer version of the node comes back.
-      maxInRequest = BATCH_TRANSACTIONS;
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A topic, or several of them for reading. The messages of one node in one topic are delivered in
@@ -32,9 +33,10 @@ public final class Topic {
   private final boolean withStrangers;
   private final Signers signers;
   private final Duration linger;
+  private final List<Accept> accepted;
 
   Topic(PeerClient client, String patterns, Wait wait, boolean withStrangers) {
-    this(client, patterns, wait, withStrangers, Signers.ANY, Duration.ZERO);
+    this(client, patterns, wait, withStrangers, Signers.ANY, Duration.ZERO, List.of());
   }
 
   private Topic(
@@ -43,7 +45,8 @@ public final class Topic {
       Wait wait,
       boolean withStrangers,
       Signers signers,
-      Duration linger) {
+      Duration linger,
+      List<Accept> accepted) {
     this.client = client;
     this.patterns = requirePatterns(patterns);
     this.isSingle = SINGLE.matcher(this.patterns).matches();
@@ -51,6 +54,7 @@ public final class Topic {
     this.withStrangers = withStrangers;
     this.signers = signers;
     this.linger = linger;
+    this.accepted = accepted;
   }
 
   static boolean isName(String text) {
@@ -111,7 +115,7 @@ public final class Topic {
     if (time.isNegative() || time.compareTo(MAX_LINGER) > 0) {
       throw new IllegalArgumentException("linger: " + time + " (expected: 0 to 1 hour)");
     }
-    return new Topic(client, patterns, wait, withStrangers, signers, time);
+    return new Topic(client, patterns, wait, withStrangers, signers, time, accepted);
   }
 
   /**
@@ -131,34 +135,40 @@ public final class Topic {
    */
   public Topic withWait(Wait copies) {
     return new Topic(
-        client, patterns, Objects.requireNonNull(copies), withStrangers, signers, linger);
+        client, patterns, Objects.requireNonNull(copies), withStrangers, signers, linger, accepted);
   }
 
   /** Returns this topic with the messages of keys that were never allowed to publish them, too. */
   public Topic withStrangers() {
-    return new Topic(client, patterns, wait, true, signers, linger);
+    return new Topic(client, patterns, wait, true, signers, linger, accepted);
   }
 
   /**
    * Returns this topic with only the messages of some origins, in place of an earlier choice. Its
-   * readers fail if the node knows no member of such a name, or is older than 0.3.0.
+   * readers fail if the node knows no member of such a name.
    *
    * @param origins 1 to 64 certified names of members, or full IDs
    */
   public Topic fromOrigins(String... origins) {
-    return new Topic(client, patterns, wait, withStrangers, signers.from(origins), linger);
+    return new Topic(
+        client, patterns, wait, withStrangers, signers.from(origins), linger, accepted);
   }
 
-  /**
-   * Returns this topic with only the messages whose key was valid when they reached the node. Its
-   * readers fail if the node is older than 0.3.0.
-   */
+  /** Returns this topic with only the messages whose key was valid when they reached the node. */
   public Topic validKeysOnly() {
-    return new Topic(client, patterns, wait, withStrangers, signers.withValidKeys(), linger);
+    return new Topic(
+        client, patterns, wait, withStrangers, signers.withValidKeys(), linger, accepted);
+  }
+
+  /** Returns this topic with readers that accept these, in place of an earlier choice. */
+  public Topic accepting(Accept... kinds) {
+    return new Topic(client, patterns, wait, withStrangers, signers, linger, List.of(kinds));
   }
 
   Transport.Query selectedBy(Transport.Query query) {
-    return query.reading(signers.addedTo(patterns), withStrangers);
+    return query
+        .reading(signers.addedTo(patterns), withStrangers)
+        .with(query.terms().alsoAccepting(accepted.toArray(Accept[]::new)));
   }
 
   /**
@@ -174,7 +184,7 @@ public final class Topic {
   /**
    * Returns the messages after a cursor that the application keeps, and then each new one, like
    * {@link Peer#deliveriesAfter}. It includes those whose {@linkplain Message#order order} is not
-   * {@code NEXT}.
+   * {@code NEXT}, but expired and retired ones only if it {@linkplain #accepting accepts} them.
    *
    * @param position that of the last message that the application has handled; 0 for the oldest
    */
@@ -194,20 +204,38 @@ public final class Topic {
             Optional.empty(), PeerClient.requireCursor(position), "", 0, Duration.ZERO);
     Flow.Publisher<Delivery> deliveries =
         client.publisher(selectedBy(query), Objects.requireNonNull(onGap));
-    return subscriber -> deliveries.subscribe(new Unwrapping(Objects.requireNonNull(subscriber)));
+    return subscriber ->
+        deliveries.subscribe(new Unwrapping(Objects.requireNonNull(subscriber), onGap));
   }
 
-  private record Unwrapping(Flow.Subscriber<? super Message> target)
-      implements Flow.Subscriber<Delivery> {
+  /** Also drops the messages that have expired since the node sent them. */
+  private final class Unwrapping implements Flow.Subscriber<Delivery> {
+
+    private final Flow.Subscriber<? super Message> target;
+    private final java.util.function.Consumer<? super Gap> onGap;
+    private Flow.@Nullable Subscription subscription;
+
+    Unwrapping(
+        Flow.Subscriber<? super Message> target, java.util.function.Consumer<? super Gap> onGap) {
+      this.target = target;
+      this.onGap = onGap;
+    }
 
     @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      target.onSubscribe(subscription);
+    public void onSubscribe(Flow.Subscription opened) {
+      subscription = opened;
+      target.onSubscribe(opened);
     }
 
     @Override
     public void onNext(Delivery delivery) {
-      target.onNext(delivery.message().orElseThrow());
+      Message message = delivery.message().orElseThrow();
+      if (message.isExpired() && !accepted.contains(Accept.EXPIRED)) {
+        message.gap().ifPresent(onGap);
+        Objects.requireNonNull(subscription).request(1);
+      } else {
+        target.onNext(message);
+      }
     }
 
     @Override

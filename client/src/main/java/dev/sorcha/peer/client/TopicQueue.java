@@ -233,13 +233,13 @@ final class TopicQueue {
     return unsent.element();
   }
 
-  /** Opens a batch with at least one message. Only that of a bulk request has several groups. */
-  OpenBatch take(int maxBytes, boolean isBulk) {
+  /** Opens a batch with at least one message. */
+  OpenBatch take(int maxBytes) {
     OpenBatch batch = new OpenBatch();
     Wait copies = first().copies();
     do {
       String key = first().message().key();
-      int groupEnd = isBulk ? Math.min(maxBytes, batch.bytes + MAX_GROUP_BYTES) : maxBytes;
+      int groupEnd = Math.min(maxBytes, batch.bytes + MAX_GROUP_BYTES);
       List<OutgoingMessage> group = new ArrayList<>();
       do {
         Waiting next = unsent.remove();
@@ -253,7 +253,7 @@ final class TopicQueue {
           .content
           .groups()
           .add(new Transport.Group(key.isEmpty() ? UUID.randomUUID().toString() : key, group));
-    } while (isBulk && nextFits(batch, copies, maxBytes));
+    } while (nextFits(batch, copies, maxBytes));
     open.add(batch);
     return batch;
   }

@@ -4,6 +4,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -19,36 +21,31 @@ public final class TopicSubscriber {
   private static final int MAX_WINDOW = 16_384;
 
   private final NamedSubscriber named;
-  private final Optional<MessageHandler> lateHandler;
-  private final Optional<MessageHandler> expiredHandler;
+  private final Map<Accept, MessageHandler> handlers;
 
   TopicSubscriber(NamedSubscriber named) {
-    this(named, Optional.empty(), Optional.empty());
+    this(named, Map.of());
   }
 
-  private TopicSubscriber(
-      NamedSubscriber named,
-      Optional<MessageHandler> lateHandler,
-      Optional<MessageHandler> expiredHandler) {
+  private TopicSubscriber(NamedSubscriber named, Map<Accept, MessageHandler> handlers) {
     this.named = named;
-    this.lateHandler = lateHandler;
-    this.expiredHandler = expiredHandler;
+    this.handlers = handlers;
   }
 
   /** Shares the messages among all consumers of this name. They then have no order. */
   public TopicSubscriber shared() {
-    return new TopicSubscriber(named.shared(), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.shared(), handlers);
   }
 
   /** Shares the messages, with other limits than {@link #shared()}. */
   public TopicSubscriber shared(int prefetch, Duration ackTimeout) {
-    return new TopicSubscriber(named.shared(prefetch, ackTimeout), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.shared(prefetch, ackTimeout), handlers);
   }
 
   /**
    * Sets how many messages the node sends beyond the last acknowledged one. A busy topic needs more
-   * than the default of 256, but a crash then repeats up to that many. A shared subscriber and a
-   * node of 0.2.0 ignore it.
+   * than the default of 256, but a crash then repeats up to that many. A shared subscriber ignores
+   * it.
    *
    * @param messages 256 to 16,384
    */
@@ -63,62 +60,82 @@ public final class TopicSubscriber {
               + MAX_WINDOW
               + ")");
     }
-    return new TopicSubscriber(named.window(messages), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.window(messages), handlers);
   }
 
   /** Sets where a new name starts: 0 for the oldest message. By default it starts with the next. */
   public TopicSubscriber startAfter(long position) {
-    return new TopicSubscriber(named.startAfter(position), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.startAfter(position), handlers);
   }
 
   /** Lets a new name start with the first message that reached the node at this time or later. */
   public TopicSubscriber startAt(Instant time) {
-    return new TopicSubscriber(named.startAt(time), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.startAt(time), handlers);
   }
 
   /** Sets what happens when a handler throws. The node keeps a copy of each rejected message. */
   public TopicSubscriber onFailure(FailurePolicy policy) {
-    return new TopicSubscriber(named.onFailure(policy), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.onFailure(policy), handlers);
   }
 
   /**
-   * Lets the node only count the rejected messages beyond their origin's share, including late
-   * ones; see {@link NamedSubscriber#countExcessRejections}.
+   * Lets the node only count the rejected messages beyond their origin's share, including those
+   * that it sets aside; see {@link NamedSubscriber#countExcessRejections}.
    */
   public TopicSubscriber countExcessRejections() {
-    return new TopicSubscriber(named.countExcessRejections(), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.countExcessRejections(), handlers);
   }
 
   /**
    * Sets a listener for gaps, which does not wait for a later message. {@link Message#missing}
-   * reaches the handler.
+   * reaches the handler. With a listener, the subscriber continues after a loss of its messages.
+   * Without one, it stays suspended until an operator resumes it.
    */
   public TopicSubscriber onGap(java.util.function.Consumer<? super Gap> listener) {
-    return new TopicSubscriber(named.onGap(listener), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.onGap(listener), handlers);
   }
 
   /** Sets a listener for the error that ends a consumer while no thread awaits it. */
   public TopicSubscriber onFatalError(java.util.function.Consumer<? super Throwable> listener) {
-    return new TopicSubscriber(named.onFatalError(listener), lateHandler, expiredHandler);
+    return new TopicSubscriber(named.onFatalError(listener), handlers);
   }
 
   /**
    * Sets the handler for messages that come after newer ones, and so must not overwrite state.
-   * Without one they are rejected: the node keeps a copy, and tells its operator. If the operator
-   * then retries them, the ordinary handler gets them, and must check their {@link Message#order}.
+   * Without one, the node sets them aside with a copy, and tells its operator. If the operator then
+   * retries them, the ordinary handler gets them, and must check their {@link Message#order}.
    */
   public TopicSubscriber onLate(MessageHandler handler) {
-    return new TopicSubscriber(named, Optional.of(handler), expiredHandler);
+    return on(Accept.LATE, handler);
+  }
+
+  /**
+   * Sets the handler for messages whose key was {@linkplain Message.KeyStatus#RETIRED retired},
+   * which a thief may have signed. Without one, the node sets them aside like late ones. One that
+   * is also late needs {@link #onLate}, too.
+   */
+  public TopicSubscriber onRetired(MessageHandler handler) {
+    return on(Accept.RETIRED, handler);
   }
 
   /**
    * Sets the handler for {@linkplain Message#isExpired expired} messages, which reach neither the
    * ordinary handler nor that of {@link #onLate}. The check precedes every attempt, so an earlier
-   * attempt at the same message may have failed. Without this handler they are rejected with the
-   * reason {@code expired}, and the node only counts those beyond their origin's share.
+   * attempt at the same message may have failed. Without this handler, the node only counts them.
    */
   public TopicSubscriber onExpired(MessageHandler handler) {
-    return new TopicSubscriber(named, lateHandler, Optional.of(handler));
+    return on(Accept.EXPIRED, handler);
+  }
+
+  private TopicSubscriber on(Accept kind, MessageHandler handler) {
+    Map<Accept, MessageHandler> all = new HashMap<>(handlers);
+    all.put(kind, handler);
+    return new TopicSubscriber(named.alsoAccepting(kind), Map.copyOf(all));
+  }
+
+  /** Also accepts these. The ordinary handler gets such messages if they have none of their own. */
+  public TopicSubscriber accepting(Accept... kinds) {
+    return new TopicSubscriber(named.alsoAccepting(kinds), handlers);
   }
 
   /**
@@ -141,18 +158,18 @@ public final class TopicSubscriber {
     if (!message.missing().isEmpty()) {
       LOG.log(Level.WARNING, "{0} lacks {1} before {2}", named.name(), message.missing(), message);
     }
-    if (message.isExpired()) {
-      expiredHandler.orElseThrow(RunningConsumer.Unwanted::expired).handle(message);
-      return;
+    boolean isExpired = message.isExpired();
+    if (isExpired && !named.accepts(Accept.EXPIRED)) {
+      throw new RunningConsumer.Expired();
     }
-    // An operator who retries a late message wants it handled.
-    if (message.order() == Message.Order.NEXT || (delivery.isRetry() && lateHandler.isEmpty())) {
-      handler.handle(message);
-    } else if (lateHandler.isPresent()) {
-      lateHandler.get().handle(message);
-    } else {
-      throw new RunningConsumer.Unwanted(
-          message.order().word() + ": newer messages were delivered before it");
-    }
+    handlerOf(Accept.EXPIRED, isExpired)
+        .or(() -> handlerOf(Accept.RETIRED, message.keyStatus() == Message.KeyStatus.RETIRED))
+        .or(() -> handlerOf(Accept.LATE, message.order() != Message.Order.NEXT))
+        .orElse(handler)
+        .handle(message);
+  }
+
+  private Optional<MessageHandler> handlerOf(Accept kind, boolean applies) {
+    return applies ? Optional.ofNullable(handlers.get(kind)) : Optional.empty();
   }
 }

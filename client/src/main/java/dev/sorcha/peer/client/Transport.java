@@ -2,11 +2,14 @@ package dev.sorcha.peer.client;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * The calls that reach a node, over HTTP or inside its process. Retries, batching and consumers are
@@ -44,16 +47,13 @@ public interface Transport {
   record Outcome(List<PublishReceipt> receipts, Optional<PeerException> refusal) {}
 
   /**
-   * Publishes batches of different topics, and returns an outcome for each. A node that cannot do
-   * that refuses with {@code METHOD_NOT_ALLOWED}.
+   * Publishes batches of different topics, and returns an outcome for each.
    *
    * @param onStored gets the outcomes before a wait for copies, and must not block
    */
   default CompletableFuture<List<Outcome>> publishAll(
       List<Batch> batches, Wait wait, java.util.function.Consumer<List<Outcome>> onStored) {
-    return CompletableFuture.failedFuture(
-        PeerException.of(
-            "METHOD_NOT_ALLOWED", 405, "this transport has no bulk requests", Optional.empty()));
+    throw new UnsupportedOperationException("this transport has no topics");
   }
 
   /** Lists the topics. */
@@ -159,8 +159,11 @@ public interface Transport {
     return judge(hash, verdict);
   }
 
-  /** Resumes a suspended subscriber. */
-  CompletableFuture<?> resume(String subscriber);
+  /** Tells the node that a subscriber has learned of a gap that no delivery follows yet. */
+  CompletableFuture<?> confirmGap(String subscriber, long through);
+
+  /** Lets the node count a message that has expired since it was sent. */
+  CompletableFuture<?> countExpired(String subscriber, long position);
 
   /** Lists the subscribers. */
   CompletableFuture<List<SubscriberStatus>> subscribers();
@@ -190,6 +193,38 @@ public interface Transport {
   default void onClientClosed() {}
 
   /**
+   * What a reader wants beyond the default.
+   *
+   * @param countsExcess whether the node only counts rejections beyond their origin's share
+   */
+  record Terms(Set<Accept> accepted, boolean countsExcess) {
+
+    static final Terms DEFAULT = new Terms(Set.of(), false);
+
+    /** Copies the set. */
+    public Terms {
+      accepted = Set.copyOf(accepted);
+    }
+
+    Terms accepting(Collection<Accept> kinds) {
+      return new Terms(Set.copyOf(kinds), countsExcess);
+    }
+
+    Terms alsoAccepting(Accept... kinds) {
+      return accepting(Stream.concat(accepted.stream(), Stream.of(kinds)).toList());
+    }
+
+    Terms countingExcess() {
+      return new Terms(accepted, true);
+    }
+
+    /** Returns the names of what the reader accepts. */
+    public List<String> words() {
+      return accepted.stream().sorted().map(Accept::word).toList();
+    }
+  }
+
+  /**
    * Selects the deliveries of a stream.
    *
    * @param subscriber the name under which the node keeps the cursor; empty if the reader keeps it
@@ -212,31 +247,10 @@ public interface Transport {
       String topics,
       boolean withStrangers,
       Optional<Instant> since,
-      int window) {
+      int window,
+      Terms terms) {
 
     static final int DEFAULT_WINDOW = 256;
-
-    /** Uses the default window. */
-    public Query(
-        Optional<String> subscriber,
-        long after,
-        String afterHash,
-        int prefetch,
-        Duration ackTimeout,
-        String topics,
-        boolean withStrangers,
-        Optional<Instant> since) {
-      this(
-          subscriber,
-          after,
-          afterHash,
-          prefetch,
-          ackTimeout,
-          topics,
-          withStrangers,
-          since,
-          DEFAULT_WINDOW);
-    }
 
     /** Selects transactions. */
     public Query(
@@ -245,12 +259,59 @@ public interface Transport {
         String afterHash,
         int prefetch,
         Duration ackTimeout) {
-      this(subscriber, after, afterHash, prefetch, ackTimeout, "", false, Optional.empty());
+      this(
+          subscriber,
+          after,
+          afterHash,
+          prefetch,
+          ackTimeout,
+          "",
+          false,
+          Optional.empty(),
+          DEFAULT_WINDOW,
+          Terms.DEFAULT);
+    }
+
+    Query with(Terms other) {
+      return new Query(
+          subscriber,
+          after,
+          afterHash,
+          prefetch,
+          ackTimeout,
+          topics,
+          withStrangers,
+          since,
+          window,
+          other);
+    }
+
+    Query shared(int limit, Duration timeout) {
+      return new Query(
+          subscriber,
+          after,
+          afterHash,
+          limit,
+          timeout,
+          topics,
+          withStrangers,
+          since,
+          window,
+          terms);
     }
 
     Query reading(String patterns, boolean strangers) {
       return new Query(
-          subscriber, after, afterHash, prefetch, ackTimeout, patterns, strangers, since, window);
+          subscriber,
+          after,
+          afterHash,
+          prefetch,
+          ackTimeout,
+          patterns,
+          strangers,
+          since,
+          window,
+          terms);
     }
 
     Query withWindow(int messages) {
@@ -263,7 +324,8 @@ public interface Transport {
           topics,
           withStrangers,
           since,
-          messages);
+          messages,
+          terms);
     }
 
     /** Whether several streams share the subscriber's deliveries. */
@@ -281,7 +343,8 @@ public interface Transport {
           topics,
           withStrangers,
           Optional.empty(),
-          window);
+          window,
+          terms);
     }
 
     Query startingAt(Instant time) {
@@ -294,7 +357,8 @@ public interface Transport {
           topics,
           withStrangers,
           Optional.of(time),
-          window);
+          window,
+          terms);
     }
   }
 
@@ -319,6 +383,14 @@ public interface Transport {
     /** Returns the gap after the last message that was read, as long as no message follows it. */
     default Optional<Gap> pendingGap() {
       return Optional.empty();
+    }
+
+    /**
+     * Returns the cursor after the withheld items that follow the last delivery, or 0 if there are
+     * none, or if a new stream from there would not report their gap.
+     */
+    default long passedThrough() {
+      return 0;
     }
 
     @Override

@@ -5,20 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.client.internal.NodeVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests deadlines against given responses of a node. */
 @Timeout(60)
@@ -34,10 +32,10 @@ final class ExpiryTest {
     return new FakeNode((exchange, request) -> {
       if (request.contains("/messages/stream")) {
         exchange.sendResponseHeaders(200, 0);
-        String json = "{\"position\":1,\"id\":\"ab\",\"text\":\"\"," + members.get() + "}";
+        String json = "{\"position\":1,\"id\":\"ab\"," + members.get() + "}";
         exchange
             .getResponseBody()
-            .write(("event: message\ndata: " + json + "\n\n").getBytes(UTF_8));
+            .write(("event: message\ndata: " + json + "\nbytes: 0\n\n\n").getBytes(UTF_8));
         exchange.getResponseBody().flush();
         ended.join();
         return;
@@ -50,7 +48,7 @@ final class ExpiryTest {
   }
 
   @Test
-  void flagOfTheNodeOutweighsTheOwnClockAndTheRejectionCountsTheExcess() throws Exception {
+  void flagOfTheNodeOutweighsTheOwnClockAndTheNodeOnlyCountsTheMessage() throws Exception {
     String members = "\"order\":\"late\",\"expired\":true,\"expiresAt\":" + FUTURE.toEpochMilli();
     try (FakeNode node = delivering(() -> members);
         PeerClient peer = node.client().build()) {
@@ -59,7 +57,7 @@ final class ExpiryTest {
           .onLate(_ -> events.add("late"))
           .consume(_ -> events.add("handled"));
 
-      assertThat(events.take()).endsWith("/s/rejections?countExcess=true");
+      assertThat(events.take()).endsWith("/s/rejections?expired=true");
     } finally {
       ended.complete(null);
     }
@@ -90,49 +88,25 @@ final class ExpiryTest {
     }
   }
 
-  /** The details are those of version 0.4.0. Version 0.2.0 has no bulk requests. */
-  @ParameterizedTest
-  @CsvSource({
-    "true, 1, /messages",
-    "false, 1, /expiring?expiresAt=4102444800000",
-    "false, 2, /batch"
-  })
-  void olderNodeIsNamedAndGetsNoRequestWithoutTheDeadline(boolean hasBulk, int count, String route)
-      throws Exception {
+  @Test
+  void nodeWithoutTheGateDeliversNothingAndIsNamed() throws Exception {
     try (FakeNode node =
-            new FakeNode((exchange, request) -> {
-              String detail =
-                  request.endsWith("/batch")
-                      ? "expiresAt: unknown member (expected: text, data, headers)"
-                      : "body: invalid at byte 47 (expected: at most 16 headers, with different"
-                          + " names)";
-              if (hasBulk || request.endsWith("/batch")) {
-                FakeNode.say(
-                    exchange, 400, "{\"code\":\"BAD_PARAMETER\",\"detail\":\"" + detail + "\"}");
-              } else if (request.contains("/expiring")) {
-                FakeNode.refuse(exchange, 404, "NO_SUCH_PATH");
-              } else {
-                FakeNode.refuse(exchange, 405, "METHOD_NOT_ALLOWED");
-              }
+            new FakeNode((exchange, _) -> {
+              exchange.getResponseHeaders().remove(NodeVersion.HEADER);
+              FakeNode.say(exchange, 200, "event: message\ndata: {}\nbytes: 0\n\n\n");
             });
         PeerClient peer = node.client().build()) {
-      Topic topic = peer.topic("t").withLinger(Duration.ofHours(1));
-      var first = topic.publish(OutgoingMessage.of("x").withExpiry(FUTURE)).toCompletableFuture();
-      if (count > 1) {
-        var _ = topic.publish("y").toCompletableFuture();
-      }
-      var _ = topic.flush();
+      Consumer consumer =
+          peer.topic("t").subscriber("s").onFatalError(_ -> {}).consume(_ -> events.add("handled"));
 
-      assertThatThrownBy(first::join)
-          .hasCauseInstanceOf(PeerException.BadParameter.class)
-          .hasMessageContaining("deadline (expected: a node of version 0.5.0 or later)");
-      assertThat(node.requests).hasSize(hasBulk ? 1 : 2).last().asString().endsWith(route);
+      assertThatThrownBy(consumer::await).hasMessageContainingAll("older than 0.6.0", "upgrade it");
+      assertThat(events).isEmpty();
     }
   }
 
   @Test
   void deadlineIsNoHeaderAndSurvivesTheShortenedEventOfAStream() {
-    Message plain = Message.of(Map.of("headers", Map.of("to", "valve")), Optional.empty());
+    Message plain = Message.of(Map.of("headers", Map.of("to", "valve")), new byte[0]);
     Message next = plain.withExpiry(FUTURE, true).next("cd", new byte[0]);
 
     assertThat(plain.expiresAt()).isEmpty();

@@ -2,6 +2,7 @@ package dev.sorcha.peer.client;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.sorcha.peer.client.internal.NodeVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ final class FakeNode implements AutoCloseable {
           String request = exchange.getRequestMethod() + " " + exchange.getRequestURI();
           exchange.getRequestBody().readAllBytes();
           requests.add(request);
+          exchange.getResponseHeaders().set(NodeVersion.HEADER, "0.6.0");
           answer.give(exchange, request);
           exchange.close();
         });

@@ -122,10 +122,9 @@ final class GapTest {
     AtomicBoolean resumed = new AtomicBoolean();
     FakeNode.Answer answer =
         (exchange, request) -> {
-          if (request.endsWith("/resume")) {
+          if (request.endsWith("/release")) {
+            // The reader checks its subscriber before it reconnects.
             resumed.set(true);
-            FakeNode.say(exchange, 200, "{}");
-          } else if (request.endsWith("/release")) {
             FakeNode.say(exchange, 200, "{}");
           } else if (request.contains("/batch")) {
             page(exchange, resumed.get() ? 5 : 1);
@@ -139,8 +138,9 @@ final class GapTest {
         };
     try (FakeNode node = new FakeNode(answer);
         PeerClient client = node.client().build()) {
-      read(client.subscriber("orders").deliveries());
+      read(client.subscriber("orders").onGap(_ -> {}).deliveries());
 
+      assertThat(node.requests.getFirst()).contains("accept=loss");
       assertThat(received).extracting(Delivery::sequence).containsExactly(1L, 5L);
       assertThat(received)
           .extracting(Delivery::gap)

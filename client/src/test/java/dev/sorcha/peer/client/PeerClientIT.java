@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,29 +42,6 @@ final class PeerClientIT {
         PeerClient client = node.client().build()) {
       assertThat(get(client.submit(new byte[1]))).isEqualTo(new Receipt("ab", 7, false));
       assertThat(attempts).hasValue(4);
-    }
-  }
-
-  @Test
-  @Tag("system")
-  void olderNodeGetsOneTransactionPerRequest() throws Exception {
-    try (FakeNode node =
-            new FakeNode((exchange, request) -> {
-              if (request.endsWith("/batch")) {
-                FakeNode.refuse(exchange, 405, "METHOD_NOT_ALLOWED");
-              } else {
-                FakeNode.say(exchange, 202, RECEIPT);
-              }
-            });
-        PeerClient client = node.client().build()) {
-      List<CompletionStage<Receipt>> all = new ArrayList<>();
-      for (int i = 0; i < 300; i++) {
-        all.add(client.submit(new byte[1]));
-      }
-      for (CompletionStage<Receipt> each : all) {
-        assertThat(get(each)).isEqualTo(new Receipt("ab", 7, false));
-      }
-      assertThat(node.requests).contains("POST /api/v1/transactions/batch").hasSizeLessThan(310);
     }
   }
 
@@ -119,14 +95,11 @@ final class PeerClientIT {
   }
 
   @Test
-  void suspendedSubscriberIsResumed() throws Exception {
-    AtomicInteger resumed = new AtomicInteger();
+  void suspendedReaderStaysAliveAndLeavesTheResumptionToTheOperator() throws Exception {
+    AtomicInteger streams = new AtomicInteger();
     try (FakeNode node =
             new FakeNode((exchange, request) -> {
-              if (request.endsWith("/resume")) {
-                resumed.incrementAndGet();
-                FakeNode.say(exchange, 200, "{}");
-              } else if (request.contains("/stream") && resumed.get() == 0) {
+              if (request.contains("/stream") && streams.incrementAndGet() <= 2) {
                 FakeNode.refuse(exchange, 409, "SUBSCRIBER_SUSPENDED");
               } else if (request.contains("/stream")) {
                 exchange.sendResponseHeaders(200, 0);
@@ -138,8 +111,7 @@ final class PeerClientIT {
                 }
                 sleep(500);
               } else if (request.contains("/batch")) {
-                // A node without that route takes the word for a hash.
-                FakeNode.refuse(exchange, 400, "BAD_HASH");
+                FakeNode.refuse(exchange, 410, "CURSOR_TOO_OLD");
               } else if (request.endsWith("/aa")) {
                 FakeNode.refuse(exchange, 404, "NOT_FOUND");
               } else if (request.endsWith("/release")) {
@@ -154,26 +126,7 @@ final class PeerClientIT {
       List<Delivery> found = reader.all.get(30, TimeUnit.SECONDS);
       assertThat(found).extracting(Delivery::sequence).containsExactly(3L, 4L);
       assertThat(found).extracting(Delivery::hasBytes).containsExactly(false, true);
-    }
-  }
-
-  @Test
-  void suspensionEndsAReaderThatMayNotResume() throws Exception {
-    try (FakeNode node =
-            new FakeNode((exchange, request) -> {
-              if (request.endsWith("/resume")) {
-                FakeNode.refuse(exchange, 403, "MISSING_RIGHT");
-              } else {
-                FakeNode.refuse(exchange, 409, "SUBSCRIBER_SUSPENDED");
-              }
-            });
-        PeerClient client = node.client().build()) {
-      Reader reader = new Reader(1);
-      client.subscriber("orders").deliveries().subscribe(reader);
-      assertThat(reader.all)
-          .failsWithin(Duration.ofSeconds(30))
-          .withThrowableThat()
-          .withCauseInstanceOf(PeerException.SubscriberSuspended.class);
+      assertThat(node.requests).noneMatch(it -> it.contains("/resume") || it.contains("accept="));
     }
   }
 

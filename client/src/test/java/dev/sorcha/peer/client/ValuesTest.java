@@ -74,17 +74,20 @@ final class ValuesTest {
   }
 
   @Test
-  void olderNodeIsAnErrorAndNotAnUnknownTable() throws IOException {
+  void missingRouteIsAnErrorAndNotAnUnknownTable() throws IOException {
     try (FakeNode node =
             new FakeNode((exchange, request) -> FakeNode.refuse(exchange, 404, "NO_SUCH_PATH"));
         PeerClient client = node.client().build()) {
       Values prices = client.values("prices");
 
-      assertThat(prices.get()).failsWithin(LONG).withThrowableThat().withMessageContaining("0.5.0");
+      assertThat(prices.get())
+          .failsWithin(LONG)
+          .withThrowableThat()
+          .withMessageContaining("NO_SUCH_PATH");
       assertThat(prices.replace(Map.of()))
           .failsWithin(LONG)
           .withThrowableThat()
-          .withMessageContaining("0.5.0");
+          .withMessageContaining("NO_SUCH_PATH");
     }
   }
 

@@ -47,6 +47,11 @@ final class ApiMonitor implements NodeMonitor {
   }
 
   @Override
+  public String version() {
+    return PeerNode.VERSION;
+  }
+
+  @Override
   public NodeFacts facts() {
     return new NodeFacts(
         settings.name(),

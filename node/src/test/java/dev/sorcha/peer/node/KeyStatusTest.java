@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Claim;
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.keys.KeyFiles;
@@ -222,6 +223,51 @@ final class KeyStatusTest {
     assertThat(arrive()).containsExactly(VALID, RETIRED);
     restart();
     assertThat(arrive()).containsExactly(VALID, RETIRED, RETIRED);
+  }
+
+  private List<KeyStatus> statusesIfSignedAt(Instant time) {
+    KeyValidity validity = origin().validity();
+    return arrived.stream()
+        .map(row ->
+            validity.at(row.sequence(), row.receivedAt().toEpochMilli(), time.toEpochMilli()))
+        .toList();
+  }
+
+  private Authority becomeAuthorityWithAMember() throws Exception {
+    Authority authority = admitToPrivateNetwork();
+    authority.sign(
+        setup.rules().statements().orElseThrow(),
+        List.of(new Claim.Authority(setup.identity().id(), List.of(), now, List.of())));
+    return authority;
+  }
+
+  /** The removal is from before the start, so this authority has forgotten it in a restore. */
+  @Test
+  void historyOfARetiredKeyIsFormerUntilTheNodeHasCaughtUp() throws Exception {
+    Instant removedAt = now.minusSeconds(60);
+    Removal removal = becomeAuthorityWithAMember().remove(key, "lab", "", removedAt);
+    setup.rules().statements().orElseThrow().addRemovals(List.of(removal));
+    refresh();
+    var _ = arrive();
+    restart();
+    var _ = arrive();
+    keys.learnOfCatchingUpFrom(() -> true);
+    refresh();
+    restart();
+    var _ = arrive();
+
+    assertThat(statusesIfSignedAt(removedAt.minusSeconds(1)))
+        .containsExactly(KeyStatus.FORMER, KeyStatus.FORMER, RETIRED);
+    assertThat(statusesIfSignedAt(removedAt.plusSeconds(1))).containsOnly(RETIRED);
+  }
+
+  @Test
+  void authorityGrantsNoGracePeriodForItsOwnRemoval() throws Exception {
+    Removal removal = becomeAuthorityWithAMember().remove(key, "lab", "", now);
+    setup.rules().statements().orElseThrow().addRemovals(List.of(removal));
+    var _ = arrive();
+
+    assertThat(statusesIfSignedAt(now.minusSeconds(60))).containsExactly(RETIRED);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.test;
 
+import dev.sorcha.peer.client.Accept;
 import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.Peer;
@@ -147,7 +148,10 @@ public final class TestNode {
     }
     MessageCollector collector = new MessageCollector(count);
     try (Peer peer = connect()) {
-      peer.topic(topics).messagesAfter(0).subscribe(collector);
+      peer.topic(topics)
+          .accepting(Accept.EXPIRED, Accept.RETIRED)
+          .messagesAfter(0)
+          .subscribe(collector);
       network.await(
           collector.result()::isDone,
           () ->

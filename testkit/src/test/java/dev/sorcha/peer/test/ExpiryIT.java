@@ -40,7 +40,7 @@ final class ExpiryIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void expiredMessagesReachTheirOwnHandlerOrElseAreRejected(boolean isEmbedded) throws Exception {
+  void expiredMessagesReachTheirOwnHandlerOrElseAreCounted(boolean isEmbedded) throws Exception {
     try (Peer peer = connect(isEmbedded)) {
       Topic commands = peer.topic("commands").withLinger(Duration.ofMinutes(1));
       // The first two share an event of the stream, and the third is too large for a bulk request.
@@ -68,8 +68,8 @@ final class ExpiryIT {
       assertThat(handled.take().text()).isEqualTo("timely");
       await()
           .untilAsserted(() ->
-              assertThat(LocalApi.call(network.node(0), "GET", "/subscribers/plain/rejections", ""))
-                  .contains("\"reason\":\"expired\""));
+              assertThat(LocalApi.call(network.node(0), "GET", "/subscribers", ""))
+                  .contains("\"expired\":3"));
     }
   }
 }

@@ -23,6 +23,7 @@ final class PublicApiTest {
 
   private static final String TYPES =
       """
+      client.Accept
       client.Consumer
       client.DeadLetterEntry
       client.Delivery
@@ -92,6 +93,7 @@ final class PublicApiTest {
       client.Transport$Outcome
       client.Transport$Query
       client.Transport$Source
+      client.Transport$Terms
       client.ValueTable
       client.Values
       client.ValuesReceipt

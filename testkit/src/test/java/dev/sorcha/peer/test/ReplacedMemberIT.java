@@ -85,7 +85,7 @@ final class ReplacedMemberIT {
   private List<JsonNode> messages(int node, int count) {
     var _ = network.node(node).awaitMessages("sales", count);
     return JsonMapper.shared()
-        .readTree(Members.get(network.node(node), "/messages?topics=sales"))
+        .readTree(Members.get(network.node(node), "/messages?topics=sales&accept=retired"))
         .path("messages")
         .valueStream()
         .toList();
@@ -129,14 +129,14 @@ final class ReplacedMemberIT {
     Files.move(network.node(SHOP).dataFolder(), folder.resolve("lost"));
 
     steps("Lost member").forEach(this::run);
-    assertDelivered(SHOP, "first: next, retired", "in flight: next, retired");
+    assertDelivered(SHOP, "first: next, former", "in flight: next, former");
     network.node(SHOP).publish("sales", "new");
     network.heal();
 
     assertDelivered(HUB, "first: next, valid", "in flight: next, valid", "new: next, valid");
     // The message and the news about its key race each other to the branch.
     assertDelivered(
-        BRANCH, "first: next, valid", "in flight: next, (valid|retired)", "new: next, valid");
+        BRANCH, "first: next, valid", "in flight: next, (valid|former)", "new: next, valid");
   }
 
   @Test

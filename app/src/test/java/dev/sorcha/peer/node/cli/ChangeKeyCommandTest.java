@@ -25,42 +25,54 @@ final class ChangeKeyCommandTest {
         });
   }
 
+  private void listBesideThisHub(String role) {
+    node.answer(
+        "/api/v1/network/members",
+        """
+        {"self":"aa","members":[{"id":"aa","role":"full"},{"id":"bb","role":"%s"},
+         {"id":"cc","role":"full","removed":1}]}
+        """
+            .formatted(role));
+  }
+
   private static String outbox(int waiting) {
     return "{\"schema\":\"queue/v1\",\"waiting\":" + waiting + ",\"entries\":[]}";
   }
 
   @Test
-  void backlogIsReportedButDoesNotDelayTheChange() {
+  void soleHubDoesNotWaitForItsOutbox() {
+    listBesideThisHub("leaf");
     node.answer(QUEUE, outbox(81));
 
     CommandRun run = CommandRun.of("network", "change-key", "--data-dir", node.folder());
 
     assertThat(run.exitCode()).isZero();
     assertThat(run.out().lines()).containsExactly("changed  the node starts again as c0ffee");
-    assertThat(run.err()).contains("81 transactions", "key:valid", "--wait", "new backup");
+    assertThat(run.err()).contains("new backup").doesNotContain("waiting");
   }
 
   @Test
-  void unreadableOutboxDoesNotPreventTheChange() {
-    CommandRun run = CommandRun.of("network", "change-key", "--data-dir", node.folder());
+  void urgentChangeNeedsNoOutbox() {
+    CommandRun run = CommandRun.of("network", "change-key", "--now", "--data-dir", node.folder());
 
     assertThat(run.exitCode()).isZero();
     assertThat(changes).hasValue(1);
   }
 
   @Test
-  void waitChangesTheKeyOnceTheOutboxIsEmpty() {
+  void keyChangesOnceTheOutboxIsEmpty() {
+    listBesideThisHub("full");
     node.answer(QUEUE, outbox(81), outbox(0));
 
-    CommandRun run =
-        CommandRun.of("network", "change-key", "--wait=1m", "--data-dir", node.folder());
+    CommandRun run = CommandRun.of("network", "change-key", "--data-dir", node.folder());
 
     assertThat(changes).hasValue(1);
-    assertThat(run.err()).doesNotContain("key:valid");
+    assertThat(run.err()).contains("81 transactions; waiting until it is empty");
   }
 
   @Test
   void waitKeepsTheKeyIfTheOutboxDoesNotEmpty() {
+    listBesideThisHub("full");
     node.answer(QUEUE, outbox(81));
 
     CommandRun run =

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.cli;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import dev.sorcha.peer.client.internal.NodeVersion;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -90,6 +91,7 @@ public final class FakeNode implements AutoCloseable {
         path,
         exchange -> {
           try (exchange) {
+            exchange.getResponseHeaders().set(NodeVersion.HEADER, "0.6.0");
             handler.handle(exchange);
           }
         });
@@ -159,6 +161,7 @@ public final class FakeNode implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
+      exchange.getResponseHeaders().set(NodeVersion.HEADER, "0.6.0");
       String path = exchange.getRequestURI().getPath();
       Deque<String> texts = answers.get(path);
       if (texts != null && !path.startsWith("/api/")) {
@@ -258,7 +261,11 @@ public final class FakeNode implements AutoCloseable {
   }
 
   private void stream(HttpExchange exchange) throws IOException {
-    String cursor = exchange.getRequestURI().getQuery().replaceFirst("^after=(\\d+).*", "$1");
+    String query = exchange.getRequestURI().getQuery();
+    String cursor =
+        query.startsWith("after=")
+            ? query.replaceFirst("^after=(\\d+).*", "$1")
+            : String.valueOf(delivered().size());
     if (cursor.equals("99")) {
       problem(exchange, 410, "CURSOR_TOO_OLD");
       return;
@@ -266,7 +273,7 @@ public final class FakeNode implements AutoCloseable {
     exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
     exchange.sendResponseHeaders(200, 0);
     try (OutputStream out = exchange.getResponseBody()) {
-      write(out, ": hello\n\n");
+      write(out, "id: " + cursor + "\n\n: hello\n\n");
       synchronized (this) {
         // Recorded after the start of the answer, because an earlier crash would mean that the
         // stream never opened.

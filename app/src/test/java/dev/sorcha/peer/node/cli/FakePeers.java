@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.cli;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.sorcha.peer.node.api.model.PeerJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,9 +29,10 @@ final class FakePeers {
   /** Adds a peer; members not given are unknown. */
   synchronized String add(String idDigits, String state, String members) {
     String id = idDigits + "0".repeat(64 - idDigits.length());
+    String status = PeerJson.status(state, members.replaceFirst(".*\"presence\":\"(\\w+).*", "$1"));
     String json =
-        "{\"id\":\"%s\",\"address\":\"10.0.0.%d:5001\",\"state\":\"%s\"%s}"
-            .formatted(id, rows.size() + 1, state, members.isEmpty() ? "" : "," + members);
+        "{\"id\":\"%s\",\"address\":\"10.0.0.%d:5001\",\"state\":\"%s\",\"status\":\"%s\"%s}"
+            .formatted(id, rows.size() + 1, state, status, members.isEmpty() ? "" : "," + members);
     rows.add(new Row(id, state, json));
     return id;
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.client.internal.NodeVersion;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
@@ -101,26 +102,30 @@ final class TopicAnswersIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"publish orders a", "subscribe orders", "topics", "list --topic orders"})
-  void nodeWithoutTopicsIsNamed(String command) {
+  @ValueSource(strings = {"publish orders a", "subscribe orders", "list", "subscribers skip shop"})
+  void missingRouteNamesTheRequiredVersion(String command) {
     node.handle("/api/v1/", exchange -> FakeNode.problem(exchange, 404, "NO_SUCH_PATH"));
 
     CommandRun run = run("", command);
 
-    assertThat(run.exitCode()).isEqualTo(ExitCode.NOT_FOUND);
-    assertThat(run.err()).contains("does not support topics", "0.2.0");
+    assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertThat(run.err()).contains("needs a node of version 0.6.0");
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"list", "watch --last 1", "subscribers rejected shop", "subscribers skip shop"})
-  void nodeOfAnEarlierReleaseIsNamed(String command) {
-    node.handle("/api/v1/", exchange -> FakeNode.problem(exchange, 404, "NO_SUCH_PATH"));
+  @ValueSource(strings = {"subscribe orders", "watch"})
+  void deliveriesOfANodeWithoutTheGateAreRefused(String command) {
+    node.handle(
+        "/api/v1/",
+        exchange -> {
+          exchange.getResponseHeaders().remove(NodeVersion.HEADER);
+          FakeNode.json(exchange, 200, ":\n\n");
+        });
 
     CommandRun run = run("", command);
 
-    assertThat(run.exitCode()).isEqualTo(ExitCode.NOT_FOUND);
-    assertThat(run.err()).contains("upgrade it", "0.2.0");
+    assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertThat(run.err()).contains("older than 0.6.0", "upgrade it");
   }
 
   @Test
@@ -158,16 +163,6 @@ final class TopicAnswersIT {
     assertThat(queries).hasSizeGreaterThan(1).containsOnly(queries.getFirst());
     assertThat(Instant.parse(run.err().replaceFirst("(?s).*--key k and --expires (\\S+).*", "$1")))
         .isEqualTo(Instant.ofEpochMilli(Long.parseLong(queries.getFirst().split("=", 2)[1])));
-  }
-
-  @Test
-  void nodeWithoutDeadlinesIsNamed() {
-    node.handle("/api/v1/", exchange -> FakeNode.problem(exchange, 404, "NO_SUCH_PATH"));
-
-    CommandRun run = run("", "publish orders a --expires 10m");
-
-    assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED);
-    assertThat(run.err()).contains("deadline", "0.5.0");
   }
 
   @Test
@@ -296,29 +291,6 @@ final class TopicAnswersIT {
 
     assertThat(run.lines().getLast()).matches("stock +mill +4 +7-9 \\(from an archive\\) +2.*");
     assertThat(run.err()).contains("more waits");
-  }
-
-  @Test
-  void filterThatAnOlderNodeIgnoresIsAnError() {
-    node.answer("/api/v1/topics", "{\"topics\":[]}");
-
-    assertThat(run("", "topics --topic stock").err()).contains("upgrade it to 0.3.0");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"subscribe prices --origin hub", "list --origin hub"})
-  void nodeThatCannotFilterIsNamed(String command) {
-    byte[] refusal =
-        "{\"status\":400,\"code\":\"BAD_TOPIC\",\"detail\":\"topic: 'origin:hub'\"}"
-            .getBytes(StandardCharsets.UTF_8);
-    node.handle(
-        "/api/v1/",
-        exchange -> {
-          exchange.sendResponseHeaders(400, refusal.length);
-          exchange.getResponseBody().write(refusal);
-        });
-
-    assertThat(run("", command).err()).contains("cannot filter by origin");
   }
 
   @ParameterizedTest

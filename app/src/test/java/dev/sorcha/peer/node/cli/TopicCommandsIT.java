@@ -113,14 +113,18 @@ final class TopicCommandsIT {
 
     assertThat(repeated.exitCode()).isEqualTo(ExitCode.REFUSED);
     assertThat(repeated.err()).contains("is already published").doesNotContain("new key");
-    List<String> shown = payloads(ok("subscribe valve --after 0 --count 4"));
+    List<String> shown = payloads(ok("subscribe valve --after 0 --count 4 --accept expired"));
     assertThat(shown)
         .startsWith("(expired 2001-01-01T00:00:00.000Z) open")
         .endsWith("(expires 2100-01-01T00:00:00.000Z) x", "(expires 2100-01-01T00:00:00.000Z) y");
     JsonNode second = json(ok("subscribe valve --after 1 --count 1 -o json"));
     assertThat(second.path("expiresAt").asLong() - Duration.ofDays(1).toMillis())
         .isBetween(before, System.currentTimeMillis());
-    assertThat(ok("subscribe valve --after 0 --count 1 --raw").err()).contains("has expired");
+    CommandRun raw = ok("subscribe valve --after 0 --count 1 --raw");
+    assertThat(raw.out()).isEqualTo("close");
+    assertThat(raw.err()).contains("position 1 is withheld (expired)");
+    assertThat(ok("subscribe valve --after 0 --count 1 --raw --accept expired").err())
+        .contains("has expired");
     assertThat(ok("list --topic valve").out()).contains("(expired 2001-");
     Path file = root.resolve("envelope");
     run("topics", "save", second.path("envelope").asString(), file.toString());
@@ -336,10 +340,11 @@ final class TopicCommandsIT {
     ok("publish orders one");
     feed("plain", "submit", "-");
 
-    List<String> both = ok("watch --after 0 --count 2 -o json").lines();
+    List<String> both = ok("watch --after 0 --count 2 --envelopes -o json").lines();
 
     assertThat(both.getFirst()).contains("\"envelope\":true");
     assertThat(both.getLast()).doesNotContain("envelope");
+    assertThat(ok("watch --after 0 --count 1 --raw").out()).isEqualTo("plain");
     assertThat(ok("watch --after 0 --count 1 --no-envelopes --raw").out()).isEqualTo("plain");
   }
 

@@ -24,6 +24,9 @@ public final class Resumption {
     /** An operator has moved the subscriber. */
     void onMoved();
 
+    /** The subscriber is suspended. This is called once until the reader makes progress again. */
+    default void onSuspended() {}
+
     /** The node is away or busy. This is called once until the reader makes progress again. */
     void onInterrupted();
   }
@@ -34,6 +37,7 @@ public final class Resumption {
   private Optional<Cursor> cursor = Optional.empty();
   private boolean hasConnected;
   private int failures;
+  private boolean isSuspended;
 
   /**
    * @param isNamed whether the node keeps the cursor under a subscriber's name
@@ -67,6 +71,7 @@ public final class Resumption {
   /** Notes that the stream works, so that the next pause is short again. */
   public void onProgress() {
     failures = 0;
+    isSuspended = false;
   }
 
   /**
@@ -96,11 +101,15 @@ public final class Resumption {
       listener.onMoved();
       return true;
     }
-    // A restarted node refuses the acknowledgement of an earlier delivery, and sends that again.
-    if (!failure.isTemporary() && !failure.code().equals("NOT_SENT")) {
+    if (failure.code().equals("SUBSCRIBER_SUSPENDED")) {
+      if (!isSuspended) {
+        isSuspended = true;
+        listener.onSuspended();
+      }
+    } else if (!failure.isTemporary() && !failure.code().equals("NOT_SENT")) {
+      // A restarted node refuses the acknowledgement of an earlier delivery, and sends that again.
       return false;
-    }
-    if (failures == 0) {
+    } else if (failures == 0) {
       listener.onInterrupted();
     }
     await(

@@ -616,8 +616,7 @@ public enum FindingCode {
       "Rejected items have no copy",
       "A subscriber has rejected more of one origin than the node keeps, and has chosen to go on."
           + " The node has only counted those items, so they cannot be retried.",
-      "repair the publisher, unless its messages have only expired; 'sorcha-peer subscribers"
-          + " rejected NAME' shows the origins and"
+      "repair the publisher; 'sorcha-peer subscribers rejected NAME' shows the origins and"
           + " positions. A rewind delivers what the node still stores. Then run 'sorcha-peer"
           + " subscribers discard NAME --all'",
       List.of()),
@@ -694,17 +693,7 @@ public enum FindingCode {
       "if this volume is not intended, fix that leaf's application, or set"
           + " Topics.LeafBytesPerSecond on its hubs; otherwise consider a larger Retention.Size",
       List.of()),
-  KEY_NOT_VALID(
-      "topics.key-not-valid",
-      Severity.INFO,
-      Duration.ZERO,
-      "Readers with key:valid skip some messages",
-      "These messages arrived after their key was replaced or removed, or before this node saw its"
-          + " certificate. They may well be genuine, as after a routine change of key. Other"
-          + " readers get them. The finding ends when they are pruned.",
-      "if an application here uses key:valid, have the origin publish its current state again."
-          + " To inspect the messages, read without that filter and look at keyStatus",
-      List.of()),
+
   RETRY_KEYS_NEARLY_FULL(
       "topics.keys-nearly-full",
       Severity.WARNING,

@@ -5,7 +5,6 @@ import dev.sorcha.peer.core.model.PeerNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The findings about topics. */
@@ -15,8 +14,6 @@ public final class TopicRules {
 
   /** An origin with this much of the retention shortens it noticeably for all others. A guess. */
   private static final int DOMINANT_PERCENT = 25;
-
-  private static final int MAX_NAMED = 3;
 
   /** More than one leaf can have, so that it cannot hide the others. */
   private static final int MAX_NAMED_STREAMS = 6;
@@ -55,7 +52,7 @@ public final class TopicRules {
         // A low disk leaves no room, so even a single message can take a large share.
         .filter(it -> !isDiskLow && it.isOtherLeaf() && it.percent() >= DOMINANT_PERCENT)
         .ifPresent(it -> found.add(new Finding(FindingCode.LEAF_FILLS_RETENTION, describe(it))));
-    excluded(facts.origins().excluded()).ifPresent(found::add);
+
     nearlyFull(FindingCode.RETRY_KEYS_NEARLY_FULL, "idempotency keys", facts.retryKeyShare())
         .ifPresent(found::add);
     return found;
@@ -86,25 +83,6 @@ public final class TopicRules {
   private static String describe(OriginFacts.Share retention) {
     return "the messages of %s take %d%% of what this node can keep"
         .formatted(retention.origin(), retention.percent());
-  }
-
-  private static Optional<Finding> excluded(List<OriginFacts.Excluded> all) {
-    if (all.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Finding(
-            FindingCode.KEY_NOT_VALID,
-            "key:valid leaves out %s: %s%s"
-                .formatted(
-                    Text.count(
-                        all.stream().mapToLong(OriginFacts.Excluded::messages).sum(),
-                        "stored message"),
-                    all.stream()
-                        .limit(MAX_NAMED)
-                        .map(it -> it.messages() + " of " + it.origin())
-                        .collect(Collectors.joining(", ")),
-                    all.size() > MAX_NAMED ? ", and others" : "")));
   }
 
   private static Finding stalled(TopicFacts.Stall stall, Facts node) {

@@ -351,17 +351,7 @@ final class FindingsTest {
                   world.origins =
                       new OriginFacts(
                           Optional.of(new OriginFacts.Share("shop", true, 0.25)),
-                          Optional.empty(),
-                          List.of())),
-          on(
-              FindingCode.KEY_NOT_VALID,
-              "leaves out 7 stored messages: 7 of office",
-              world ->
-                  world.origins =
-                      new OriginFacts(
-                          Optional.empty(),
-                          Optional.empty(),
-                          List.of(new OriginFacts.Excluded("office", 7)))),
+                          Optional.empty())),
           on(FindingCode.TOPIC_INDEX_REBUILDING, "topics.db", world -> world.isRebuilding = true),
           on(
               FindingCode.TOPIC_INDEX_REBUILT,

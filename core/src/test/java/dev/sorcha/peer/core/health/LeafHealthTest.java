@@ -313,7 +313,7 @@ final class LeafHealthTest {
   @Test
   void lowDiskIsNotBlamedOnALeaf() {
     var shop = Optional.of(new OriginFacts.Share("shop", true, 0.25));
-    world.origins = new OriginFacts(shop, Optional.empty(), List.of());
+    world.origins = new OriginFacts(shop, Optional.empty());
     world.diskLow = true;
 
     assertThat(Rules.findings(world.facts()))
@@ -339,7 +339,7 @@ final class LeafHealthTest {
   @Test
   void warningsAboutSpaceNameTheOriginThatTakesIt() {
     var depot = Optional.of(new OriginFacts.Share("depot", false, 0.7));
-    world.origins = new OriginFacts(depot, depot, List.of());
+    world.origins = new OriginFacts(depot, depot);
     world.streamShare = 0.8;
     world.unread = List.of(unread(SHOP, 5));
 

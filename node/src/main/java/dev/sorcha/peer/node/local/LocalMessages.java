@@ -105,7 +105,8 @@ final class LocalMessages {
             query.isShared()
                 ? Optional.of(new SharingTerms(query.prefetch(), query.ackTimeout()))
                 : Optional.empty(),
-            query.window());
+            query.window(),
+            LocalSource.gateOf(query));
     return services.subscriptions().read(ShareOwner.EMBEDDED, services.messages(), asked).feed();
   }
 

@@ -10,10 +10,12 @@ import dev.sorcha.peer.node.api.service.reading.BodyPrefetcher;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.MessageOpener;
 import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
+import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.node.facts.ShareOwner;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +39,7 @@ final class LocalSource implements Transport.Source {
   private List<Delivered> rows = List.of();
   private BodyPrefetcher bodies;
   private int position;
+  private long passedThrough;
   private boolean reading;
   private boolean closed;
 
@@ -59,15 +62,22 @@ final class LocalSource implements Transport.Source {
     }
     String name = query.subscriber().get();
     OptionalLong start = OptionalLong.of(services.reader().cursorOf(startOf(query)));
-    return query.isShared()
-        ? services
-            .subscriptions()
-            .join(
-                ShareOwner.EMBEDDED,
-                name,
-                start,
-                new SharingTerms(query.prefetch(), query.ackTimeout()))
-        : services.subscriptions().begin(ShareOwner.EMBEDDED, name, start);
+    Subscriptions subscriptions = services.subscriptions();
+    return subscriptions.resumingIf(
+        gateOf(query).accepts(Gate.Accept.LOSS),
+        name,
+        () ->
+            query.isShared()
+                ? subscriptions.join(
+                    ShareOwner.EMBEDDED,
+                    name,
+                    start,
+                    new SharingTerms(query.prefetch(), query.ackTimeout()))
+                : subscriptions.begin(ShareOwner.EMBEDDED, name, start));
+  }
+
+  static Gate gateOf(Transport.Query query) {
+    return Gate.parse(query.terms().words(), query.terms().countsExcess());
   }
 
   static StartPoint startOf(Transport.Query query) {
@@ -115,6 +125,11 @@ final class LocalSource implements Transport.Source {
     return position < rows.size() ? Optional.empty() : feed.pendingGap().map(LocalErrors::gap);
   }
 
+  @Override
+  public long passedThrough() {
+    return feed.pendingGap().isEmpty() ? passedThrough : 0;
+  }
+
   private List<Delivery> read(long max) throws InterruptedException {
     if (position == rows.size()) {
       rows = feed.next(POLL_INTERVAL);
@@ -155,7 +170,10 @@ final class LocalSource implements Transport.Source {
           position < rows.size() && batch.size() < max && rows.get(position).id().equals(envelope);
           position++) {
         Optional<OpenedMessage> message = opener.next(feed, rows.get(position));
-        if (message.isPresent()) {
+        if (message.isPresent() && message.get().withheld().isPresent()) {
+          passedThrough = message.get().row().sequence();
+        } else if (message.isPresent()) {
+          passedThrough = 0;
           batch.add(
               Delivery.of(LocalMessages.of(message.get()))
                   .withRewoundAt(message.get().row().rewoundAt()));

@@ -262,8 +262,16 @@ final class LocalTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<?> resume(String subscriber) {
-    return call(services -> services.subscribers().resume(subscriber));
+  public CompletableFuture<?> confirmGap(String subscriber, long through) {
+    return call(services -> services.acknowledgements().confirmGap(subscriber, through));
+  }
+
+  @Override
+  public CompletableFuture<?> countExpired(String subscriber, long position) {
+    return call(services -> {
+      services.rejections().countExpired(subscriber, position);
+      return position;
+    });
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -29,14 +30,20 @@ public final class KeyDirectory implements TrustRules.Watcher {
   private final RetiredKeys retired;
   private final AdmittedKeys admitted;
   private final PeerId ownKey;
+  private volatile BooleanSupplier hasCaughtUp = () -> false;
 
   private KeyDirectory(NetworkSetup setup, TransactionStore store, InstantSource clock) {
     this.setup = setup;
     this.clock = clock;
     rows = store.signingKeys();
     Map<String, byte[]> saved = load(rows);
-    retired = new RetiredKeys(new KeyTable("retired", rows, saved), store);
     ownKey = setup.identity().id();
+    retired =
+        new RetiredKeys(
+            new KeyTable("retired", rows, saved),
+            new KeyTable("former", rows, saved),
+            store,
+            ownKey);
     admitted =
         new AdmittedKeys(new KeyTable("admitted", rows, saved), store, setup.rules(), ownKey);
   }
@@ -45,7 +52,7 @@ public final class KeyDirectory implements TrustRules.Watcher {
   public static KeyDirectory open(NetworkSetup setup, TransactionStore store, InstantSource clock) {
     var keys = new KeyDirectory(setup, store, clock);
     TrustRules rules = setup.rules();
-    rules.statements().ifPresent(keys.retired::watch);
+    rules.statements().ifPresent(it -> keys.retired.watch(it, clock.instant()));
     keys.onRefreshed(true);
     List<X509Certificate> own = setup.identity().chain();
     if (setup.network().isEmpty()
@@ -66,6 +73,11 @@ public final class KeyDirectory implements TrustRules.Watcher {
           .warn("signing-keys-unread reason=\"{}\"", unreadable.getMessage());
       return Map.of();
     }
+  }
+
+  /** Sets how it learns that the node has everything of its linked neighbours. */
+  public void learnOfCatchingUpFrom(BooleanSupplier source) {
+    hasCaughtUp = source;
   }
 
   /**
@@ -104,6 +116,7 @@ public final class KeyDirectory implements TrustRules.Watcher {
   @Override
   public void onRefreshed(boolean haveRulesChanged) {
     admitted.review(haveRulesChanged, clock.instant());
+    retired.endGraceIf(hasCaughtUp);
     rows.saveChanges();
   }
 }

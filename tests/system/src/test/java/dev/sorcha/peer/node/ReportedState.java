@@ -65,7 +65,7 @@ record ReportedState(PeerNode node, Path dataDir) {
 
   /** Returns the messages that a value of the parameter {@code topics} selects. */
   List<JsonNode> messages(String topics) throws Exception {
-    return all("messages?topics=" + topics + "&strangers=true&", "messages");
+    return all("messages?topics=" + topics + "&strangers=true&accept=expired,retired&", "messages");
   }
 
   /** Returns the items of all pages of a list that is ordered by position. */
@@ -176,7 +176,7 @@ record ReportedState(PeerNode node, Path dataDir) {
 
   private List<JsonNode> unread(JsonNode subscriber) throws Exception {
     return events(
-        "messages/stream?subscriber=%s&topics=%s"
+        "messages/stream?subscriber=%s&topics=%s&accept=expired,late,retired"
             .formatted(text(subscriber, "name"), list(subscriber.path("topics"))),
         subscriber.required("behind").asLong() + subscriber.required("retrying").asLong());
   }
@@ -305,7 +305,7 @@ record ReportedState(PeerNode node, Path dataDir) {
         ReleasedPrivateData.verifiedDeliveries(node).stream()
             .map(it -> it.sequence() + " " + it.id().hex())
             .toList();
-    for (JsonNode event : events("transactions/stream?after=0", rows.size())) {
+    for (JsonNode event : events("transactions/stream?envelopes=true&after=0", rows.size())) {
       if (event.hasNonNull("gap")) {
         found.add("gap " + columns(event.required("gap"), "after", "through", "cause"));
       }

@@ -76,6 +76,11 @@ public final class TestMonitor implements NodeMonitor, ApiCallObserver, AutoClos
   }
 
   @Override
+  public String version() {
+    return facts().version();
+  }
+
+  @Override
   public NodeFacts facts() {
     return ApiSamples.FACTS;
   }

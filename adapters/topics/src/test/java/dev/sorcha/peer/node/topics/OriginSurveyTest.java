@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.topics;
 
 import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
-import static dev.sorcha.peer.node.topics.IndexedNode.NEW_KEY;
 import static dev.sorcha.peer.node.topics.IndexedNode.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,8 +8,6 @@ import dev.sorcha.peer.core.health.OriginFacts;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.indexing.IndexLimits;
-import dev.sorcha.peer.node.topics.order.KeyStatus;
-import dev.sorcha.peer.node.topics.order.KeyValidity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which origins a node names as taking its space, or as left out by {@code key:valid}. */
+/** Which origins a node names as taking its space. */
 final class OriginSurveyTest {
   @AutoClose private final IndexedNode node;
 
@@ -36,26 +33,6 @@ final class OriginSurveyTest {
 
     assertThat(survey().retention()).contains(new OriginFacts.Share("mill", true, 0.3));
     assertThat(survey().streams()).contains(new OriginFacts.Share("mill", true, 0.6));
-  }
-
-  @Test
-  void messagesOfARetiredKeyAreCountedAcrossARestartUntilTheyArePruned() {
-    var retired =
-        new KeyValidity(
-            KeyStatus.VALID,
-            List.of(new KeyValidity.Transition(1, Long.MAX_VALUE, KeyStatus.RETIRED)));
-    node.members.computeIfPresent(MILL.id(), (_, it) -> it.with(retired));
-    node.arrive("1:1 1:2 1:3");
-    // This key is a stranger's, whose messages no ordinary reader gets.
-    node.arrive(NEW_KEY, node.header("stock", 1, 1, 0, 0));
-    assertThat(survey().excluded()).containsExactly(new OriginFacts.Excluded("mill", 2));
-
-    node.restart();
-    node.arrive("1:4");
-    assertThat(survey().excluded()).containsExactly(new OriginFacts.Excluded("mill", 3));
-
-    node.pruneThrough(5);
-    assertThat(survey().excluded()).isEmpty();
   }
 
   private OriginFacts survey() {

@@ -59,6 +59,10 @@ public final class ApiProblem extends Exception {
   }
 
   public int exitCode() {
+    if (code.equals("NO_SUCH_PATH")) {
+      // The code for "not found" would tell a script that an item is absent.
+      return ExitCode.REFUSED;
+    }
     return switch (status) {
       case 404, 410 -> ExitCode.NOT_FOUND;
       case 503, 507 -> ExitCode.TRY_LATER;
@@ -100,6 +104,7 @@ public final class ApiProblem extends Exception {
       case "READ_ONLY" ->
           "submit to another node; if this one is read-only, remove ReadOnly from its Roles and"
               + " restart it";
+      case "NO_SUCH_PATH" -> "this command needs a node of version 0.6.0 or later";
       case "BAD_HASH" -> "a hash has 64 hex digits; 'sorcha-peer hash FILE' prints it";
       default -> "";
     };

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.client;
 
+import dev.sorcha.peer.client.internal.NodeVersion;
 import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.model.ImportJson;
@@ -257,7 +258,24 @@ public final class NodeClient implements AutoCloseable {
    * fails if the connection stays silent for as long as a response may take.
    */
   public InputStream deliveries(String path) throws NodeUnreachable, ApiProblem {
-    return open("GET", path, Map.of("Accept", "text/event-stream"), null, false);
+    MinimalHttpClient.Response response =
+        send("GET", path, Map.of("Accept", "text/event-stream"), null, RESPONSE_TIMEOUT, false);
+    if (response.head().field(NodeVersion.HEADER).isPresent()) {
+      return response.body();
+    }
+    try (InputStream _ = response.body()) {
+      throw new ApiProblem(NodeVersion.STATUS, NodeVersion.CODE, NodeVersion.TOO_OLD, -1);
+    } catch (IOException broken) {
+      throw unreachable(broken, RESPONSE_TIMEOUT);
+    }
+  }
+
+  /** Lets a subscriber's cursor pass the withheld items that belong to a gap. */
+  public void confirmGap(String subscriber, long through) throws NodeUnreachable, ApiProblem {
+    post(
+        "/api/v1/subscribers/" + encoded(subscriber) + "/ack",
+        new RequestJson.AcknowledgeRequest(null, null, through),
+        SubscriberJson.Acknowledgement.class);
   }
 
   /**
@@ -269,7 +287,7 @@ public final class NodeClient implements AutoCloseable {
       throws NodeUnreachable, ApiProblem {
     post(
         "/api/v1/subscribers/" + encoded(subscriber) + "/ack?rewoundAt=" + rewoundAt,
-        new RequestJson.AcknowledgeRequest(sequence, null),
+        new RequestJson.AcknowledgeRequest(sequence, null, null),
         SubscriberJson.Acknowledgement.class);
   }
 
@@ -356,6 +374,17 @@ public final class NodeClient implements AutoCloseable {
       Duration timeout,
       boolean streaming)
       throws NodeUnreachable, ApiProblem {
+    return send(method, path, headers, content, timeout, streaming).body();
+  }
+
+  private MinimalHttpClient.Response send(
+      String method,
+      String path,
+      Map<String, String> headers,
+      @Nullable Content content,
+      Duration timeout,
+      boolean streaming)
+      throws NodeUnreachable, ApiProblem {
     Map<String, String> all = new HashMap<>(headers);
     all.put("Authorization", "Bearer " + token);
     try {
@@ -363,7 +392,7 @@ public final class NodeClient implements AutoCloseable {
           http.send(new Request(method, path, all, content), timeout, streaming);
       compareClocks(response.head());
       if (response.head().status() / 100 == 2) {
-        return response.body();
+        return response;
       }
       try (InputStream body = response.body()) {
         throw problem(response.head(), body.readNBytes(65_536));

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Fetches details without which a command still has an answer. A node of an earlier release lacks
- * them, and a node with a failed disk may refuse them.
+ * Fetches details without which a command still has an answer. A node with a failed disk may refuse
+ * them.
  */
 public final class OptionalDetails {
 

@@ -3,6 +3,8 @@ package dev.sorcha.peer.node.cli.command;
 import dev.sorcha.peer.client.internal.FailedAttempt;
 import dev.sorcha.peer.client.internal.Resumption;
 import dev.sorcha.peer.client.internal.Resumption.Cursor;
+import dev.sorcha.peer.node.api.model.GapJson;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ public final class DeliveryPrinter<T> {
   private final @Nullable String subscriber;
   private final @Nullable Long after;
   private final @Nullable Long count;
+  private final Gate gate;
   private final Resumption resumption;
   private final AtomicReference<@Nullable NodeClient> inUse = new AtomicReference<>();
   private volatile boolean outputClosed;
@@ -90,14 +94,18 @@ public final class DeliveryPrinter<T> {
     /** Prints a delivery, or returns false if the user does not want it. */
     boolean show(NodeClient client, T delivery) throws CommandFailed, NodeUnreachable, ApiProblem;
 
-    /** Reports a gap that comes without a delivery, if the stream has asked for those. */
-    default void showGap(EventStream.Event event) {}
+    /** Reports a gap that comes without a delivery. */
+    void showGap(GapJson gap);
+
+    /** Reports a notice in place of a message. */
+    default void showWithheld(T notice) {}
   }
 
   /**
    * @param subscriber the name under which the node keeps the cursor, if it does
    * @param after the sequence after which to start, if it is known
    * @param count the number of deliveries after which to stop, if any
+   * @param gate what the user accepts
    */
   public DeliveryPrinter(
       Console console,
@@ -105,7 +113,9 @@ public final class DeliveryPrinter<T> {
       Source<T> source,
       @Nullable String subscriber,
       @Nullable Long after,
-      @Nullable Long count) {
+      @Nullable Long count,
+      Gate gate) {
+    this.gate = gate;
     this.console = console;
     this.node = node;
     this.source = source;
@@ -183,9 +193,13 @@ public final class DeliveryPrinter<T> {
     return onTimeout();
   }
 
-  /** Unlike an application, a command exits if it cannot start, or at a defect or a full disk. */
+  /**
+   * Unlike an application, a command exits if it cannot start, or at a defect, a full disk or a
+   * loss that its user has not accepted.
+   */
   private boolean needsUser(ApiProblem problem) {
     return !resumption.hasConnected()
+        || (problem.code().equals("SUBSCRIBER_SUSPENDED") && !gate.accepts(Gate.Accept.LOSS))
         || (problem.status() >= 500 && problem.status() != 503 && !problem.isFromProxy());
   }
 
@@ -195,6 +209,11 @@ public final class DeliveryPrinter<T> {
     public void onMoved() {
       console.say("'" + subscriber + "' was moved; continuing at its new position");
       unacknowledged = null;
+    }
+
+    @Override
+    public void onSuspended() {
+      console.say("'" + subscriber + "' was suspended; continuing when it is resumed");
     }
 
     @Override
@@ -255,7 +274,11 @@ public final class DeliveryPrinter<T> {
                     + source.idParameter()
                     + "="
                     + NodeClient.encoded(at.id()))
-            .orElse(startQuery);
+            .orElse(startQuery)
+        + gate.accepted().stream()
+            .sorted()
+            .map(it -> "&accept=" + it.word())
+            .collect(Collectors.joining());
   }
 
   private int onTimeout() {
@@ -279,7 +302,8 @@ public final class DeliveryPrinter<T> {
         case "taken" -> throw ended(409, event.get());
         case "removed" -> throw ended(404, event.get());
         case "moved" -> throw ended(409, event.get());
-        case "gap" -> source.showGap(event.get());
+        case "gap" -> onGap(client, event.get().parse(GapJson.class).value());
+        case "withheld" -> onWithheld(source.parse(event.get()));
         default -> {}
       }
       if (!event.get().type().equals(source.eventType())) {
@@ -306,6 +330,18 @@ public final class DeliveryPrinter<T> {
       }
     }
     return false;
+  }
+
+  private void onGap(NodeClient client, GapJson gap) throws NodeUnreachable, ApiProblem {
+    source.showGap(gap);
+    if (subscriber != null) {
+      client.confirmGap(subscriber, gap.through());
+    }
+  }
+
+  private void onWithheld(T notice) {
+    source.showWithheld(notice);
+    resumption.advanceTo(source.placeOf(notice).cursor());
   }
 
   private static ApiProblem ended(int status, EventStream.Event event) {

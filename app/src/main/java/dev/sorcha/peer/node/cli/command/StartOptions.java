@@ -1,6 +1,9 @@
 package dev.sorcha.peer.node.cli.command;
 
+import dev.sorcha.peer.node.api.service.ApiException;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +12,15 @@ import org.jspecify.annotations.Nullable;
 public final class StartOptions {
 
   private StartOptions() {}
+
+  /** Parses the values of {@code --accept}. */
+  public static Gate gate(List<String> accepted) {
+    try {
+      return Gate.parse(accepted, false);
+    } catch (ApiException invalid) {
+      throw new UsageException("--" + invalid.detail());
+    }
+  }
 
   /** Accepts at most one of them, within its range. */
   public static void check(@Nullable Long after, @Nullable Moment since, @Nullable Long last) {

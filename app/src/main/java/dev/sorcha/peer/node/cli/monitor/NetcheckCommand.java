@@ -118,10 +118,8 @@ public final class NetcheckCommand extends NodeCommand {
   }
 
   private static boolean hasOpenedStream(AddressJson.Address response) {
-    // A node of an earlier release does not say whether a peer is linked.
     return response.routes().stream()
-        .anyMatch(route ->
-            route.path().equals("stream out") || (route.linked() && route.path().equals("rest")));
+        .anyMatch(route -> route.linked() && List.of("stream out", "rest").contains(route.path()));
   }
 
   private Verdict verdict(AddressJson.Address response) {

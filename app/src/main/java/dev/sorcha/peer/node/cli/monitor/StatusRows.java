@@ -90,10 +90,7 @@ final class StatusRows {
         status.networkName().isEmpty()
             ? "the unnamed network"
             : "the network " + text(status.networkName());
-    // A node of an earlier release does not tell.
-    if (!document.json().has("networkName")) {
-      return "see 'sorcha-peer network'";
-    }
+
     return status.memberName().isEmpty()
         ? "of " + network
         : text(status.memberName()) + ", in " + network + " (private)";

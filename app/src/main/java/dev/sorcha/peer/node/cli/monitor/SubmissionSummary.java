@@ -26,14 +26,12 @@ public final class SubmissionSummary {
   private SubmissionSummary() {}
 
   static String sentence(NodeJson.Status status, Instant now) {
-    SubmissionsJson own = status.submissions();
-    // An older node does not report its submissions, only the size of its outbox.
-    int waiting = own == null ? status.outbox() : own.waiting();
-    int refused = own == null ? status.deadLetters() : own.refused();
+    SubmissionsJson own = Document.orEmpty(status.submissions(), SubmissionsJson.class);
+    int waiting = own.waiting();
+    int refused = own.refused();
     List<String> parts = new ArrayList<>();
     if (waiting > 0) {
-      Contents contents =
-          Counts.orTransactions(own == null ? null : own.waitingContents(), waiting);
+      Contents contents = Counts.orTransactions(own.waitingContents(), waiting);
       parts.add(
           Counts.words(contents)
               + (isOne(contents) ? " on its way" : " on their way")
@@ -48,9 +46,7 @@ public final class SubmissionSummary {
     if (!parts.isEmpty()) {
       return String.join("; ", parts);
     }
-    if (own == null) {
-      return "none waiting";
-    }
+
     Contents accepted = Counts.orTransactions(own.acceptedContents(), own.accepted());
     return own.accepted() == 0
         ? "none since the start"
@@ -74,9 +70,8 @@ public final class SubmissionSummary {
 
   /** {@code , the oldest 2 min: no peer is connected}. */
   private static String why(NodeJson.Status status, Instant now) {
-    SubmissionsJson own = status.submissions();
-    Optional<Duration> age =
-        Cells.time(own == null ? null : own.oldest()).map(time -> Duration.between(time, now));
+    SubmissionsJson own = Document.orEmpty(status.submissions(), SubmissionsJson.class);
+    Optional<Duration> age = Cells.time(own.oldest()).map(time -> Duration.between(time, now));
     if (age.isPresent() && age.get().compareTo(MIN_REPORTED_AGE) < 0) {
       return "";
     }
@@ -87,8 +82,8 @@ public final class SubmissionSummary {
 
   /** Returns the reason why own transactions wait; empty if the node names none. */
   public static String reason(NodeJson.Status status) {
-    SubmissionsJson own = status.submissions();
-    String reason = own == null ? "" : Cells.text(own.reason());
+    SubmissionsJson own = Document.orEmpty(status.submissions(), SubmissionsJson.class);
+    String reason = Cells.text(own.reason());
     return reason.isEmpty() && status.peersReachable() == 0 ? "no peer is connected" : reason;
   }
 

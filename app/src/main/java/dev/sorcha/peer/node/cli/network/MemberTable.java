@@ -99,9 +99,7 @@ final class MemberTable {
     if (member.id().equals(list.self())) {
       return "this node";
     }
-    // A node of an earlier release sends no status.
-    String fallback = member.connected() ? "online" : "unverified";
-    String status = member.status().isEmpty() ? fallback : Cells.text(member.status());
+    String status = Cells.text(member.status());
     return member.connected() || status.equals("online")
         ? status
         : status

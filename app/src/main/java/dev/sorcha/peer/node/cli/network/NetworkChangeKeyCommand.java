@@ -13,7 +13,6 @@ import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,10 +24,9 @@ import picocli.CommandLine.Option;
     footer = {
       "The node starts again with the new key and a new ID. All other nodes refuse the old key,"
           + " so take a new backup afterwards.",
-      "Messages of the old key that reach a node later are marked as retired, and readers with"
-          + " key:valid skip them. Unless the change is urgent, pause the publishers and use"
-          + " --wait. The outbox of a sole hub does not empty: there, wait until 'sorcha-peer"
-          + " members' shows that no leaf is behind."
+      "The command first waits until the outbox is empty, because subscribers set aside the"
+          + " messages of the old key that arrive too late. Pause busy publishers for that. A sole"
+          + " hub does not wait, because its outbox never empties."
     })
 final class NetworkChangeKeyCommand extends NodeCommand {
 
@@ -38,16 +36,19 @@ final class NetworkChangeKeyCommand extends NodeCommand {
       names = "--wait",
       paramLabel = "TIME",
       converter = TimeConverter.class,
-      description = "Wait until the outbox is empty. After TIME, keep the key and exit with 1.")
-  private @Nullable Duration wait;
+      description =
+          "Longest wait for an empty outbox (default: 60s). After TIME, keep the key and exit with"
+              + " 1.")
+  private Duration wait = Duration.ofSeconds(60);
+
+  @Option(names = "--now", description = "Do not wait, for example because the key was stolen.")
+  private boolean isUrgent;
 
   @Mixin private TextOutput output = new TextOutput();
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
-    if (wait == null) {
-      warnOfBacklog();
-    } else {
+    if (!isUrgent && !isSoleHub()) {
       awaitEmptyOutbox(wait);
     }
     Document<NetworkJson.Changed> response =
@@ -58,20 +59,13 @@ final class NetworkChangeKeyCommand extends NodeCommand {
     return ExitCode.OK;
   }
 
-  private void warnOfBacklog() throws CommandFailed, NodeUnreachable {
-    try {
-      int waiting = waiting();
-      if (waiting > 0) {
-        console()
-            .say(
-                backlog(waiting)
-                    + "; messages that arrive after the change are marked as retired, and"
-                    + " key:valid skips them: read them without that filter, or publish them again"
-                    + " (see --wait in the help)");
-      }
-    } catch (ApiProblem unreadable) {
-      // The change may be urgent, and reports its own problems.
-    }
+  /** Whether no other member could take this node's outbox. */
+  private boolean isSoleHub() throws CommandFailed, NodeUnreachable, ApiProblem {
+    NetworkJson.Members list =
+        client().get("/api/v1/network/members", NetworkJson.Members.class).value();
+    return list.members().stream()
+        .filter(it -> it.removed() == null && it.role().equals("full"))
+        .allMatch(it -> it.id().equals(list.self()));
   }
 
   private void awaitEmptyOutbox(Duration limit)
@@ -87,7 +81,7 @@ final class NetworkChangeKeyCommand extends NodeCommand {
             ExitCode.FAILED,
             "the key was not changed, because "
                 + backlog(waiting)
-                + "; 'sorcha-peer queue' shows why");
+                + "; 'sorcha-peer outbox' shows why, and --now changes it all the same");
       }
       Thread.sleep(POLL_INTERVAL);
       waiting = waiting();

@@ -99,14 +99,9 @@ record PeerRow(Document<PeerJson.Peer> document) {
     };
   }
 
-  /**
-   * Returns the one word for the peer's state, which a node of an earlier release does not send.
-   */
+  /** Returns the one word for the peer's state. */
   String state() {
-    return text(
-        peer().status().isEmpty()
-            ? PeerJson.status(peer().state(), peer().presence())
-            : peer().status());
+    return text(peer().status());
   }
 
   /** Whether a list of this state includes the peer. Its state in the table counts, too. */

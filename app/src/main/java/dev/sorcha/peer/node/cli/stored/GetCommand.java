@@ -127,7 +127,7 @@ public final class GetCommand extends NodeCommand {
       console().out().writeBytes(body);
       return;
     }
-    // A node of an earlier release has no such row.
+    // A body that came from a peer has no row.
     Optional<DeliveryJson.Row> row =
         new StoredTransactions(client()).withPrefix(id.hex()).stream().findFirst();
     if (output.isJson()) {

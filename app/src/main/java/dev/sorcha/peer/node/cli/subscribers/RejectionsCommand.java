@@ -37,7 +37,7 @@ abstract class RejectionsCommand extends SubscriberCommand {
               + " outdated state instead.")
   static final class Retry extends RejectionsCommand {
     @Override
-    int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
+    protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
       return change("retry", "retrying");
     }
   }
@@ -47,7 +47,7 @@ abstract class RejectionsCommand extends SubscriberCommand {
       description = "Delete rejected items, by their positions or with --all.")
   static final class Discard extends RejectionsCommand {
     @Override
-    int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
+    protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
       requireSelection();
       return change("discard", "discarded");
     }

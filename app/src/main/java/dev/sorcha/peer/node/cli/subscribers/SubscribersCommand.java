@@ -99,13 +99,13 @@ public final class SubscribersCommand extends WatchableCommand {
     }
     switch (output.format()) {
       case JSON -> console().print(response);
-      case TABLE -> print(rows, response.value().lastSequence(), client.now());
+      case TABLE -> print(rows, client.now());
       case CSV -> Csv.lines(SubscriberJson.Row.class, CSV_COLUMNS, rows).forEach(console()::print);
     }
     return ExitCode.OK;
   }
 
-  private void print(List<Document<SubscriberJson.Row>> rows, long last, Instant now) {
+  private void print(List<Document<SubscriberJson.Row>> rows, Instant now) {
     if (rows.isEmpty()) {
       console().say("the node has no subscribers");
       return;
@@ -120,13 +120,13 @@ public final class SubscribersCommand extends WatchableCommand {
               rows,
               row ->
                   joined(
-                      cells(row, last, Integer.MAX_VALUE),
+                      cells(row, Integer.MAX_VALUE),
                       moreCells(row.value(), now),
                       hasMore ? optionalCells(row.value()) : List.of()))
           .forEach(console()::print);
       return;
     }
-    Layout.table(COLUMNS, rows, (row, width) -> cells(row, last, width)).forEach(console()::print);
+    Layout.table(COLUMNS, rows, (row, width) -> cells(row, width)).forEach(console()::print);
     rows.forEach(row -> printNotes(row.value(), now));
   }
 
@@ -177,24 +177,16 @@ public final class SubscribersCommand extends WatchableCommand {
     return Stream.of(first, second, third).flatMap(List::stream).toList();
   }
 
-  private static List<String> cells(
-      Document<SubscriberJson.Row> document, long last, int nameWidth) {
+  private static List<String> cells(Document<SubscriberJson.Row> document, int nameWidth) {
     SubscriberJson.Row row = document.value();
-    long acknowledged = row.acknowledged();
-    // A node of an earlier release sends neither the state nor the rate, and may not count.
-    boolean isMeasured = !row.state().isEmpty();
-    long behind = document.has("behind") ? row.behind() : Math.max(0, last - acknowledged);
-    String state = row.suspended() ? "suspended" : row.streaming() ? "connected" : "disconnected";
+
     return List.of(
         Layout.shorten(Cells.text(row.name()), nameWidth),
-        Long.toString(acknowledged),
-        behind + (row.topics().isEmpty() ? " tx" : " msg"),
-        isMeasured ? Cells.text(row.state()) : state,
+        Long.toString(row.acknowledged()),
+        row.behind() + (row.topics().isEmpty() ? " tx" : " msg"),
+        Cells.text(row.state()),
         Cells.orDash(Formats.amount(Duration.ofMillis(row.waitingMillis()))),
-        isMeasured
-            ? String.format(
-                Locale.ROOT, row.perSecond() < 10 ? "%.1f/s" : "%.0f/s", row.perSecond())
-            : "-",
+        String.format(Locale.ROOT, row.perSecond() < 10 ? "%.1f/s" : "%.0f/s", row.perSecond()),
         row.workers() == 0 ? "-" : Integer.toString(row.workers()));
   }
 

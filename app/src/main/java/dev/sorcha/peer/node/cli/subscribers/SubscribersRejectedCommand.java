@@ -28,7 +28,7 @@ final class SubscribersRejectedCommand extends SubscriberCommand {
   @Mixin private TextOutput output = new TextOutput();
 
   @Override
-  int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
+  protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     Document<RejectionJson.Page> first = page(0);
     List<Document<RejectionJson.Row>> page = rowsOf(first);
     if (page.isEmpty()) {

@@ -50,7 +50,7 @@ final class SubscribersRewindCommand extends SubscriberCommand {
   @Mixin private TextOutput output = new TextOutput();
 
   @Override
-  int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
+  protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     UsageException.requireAtLeast("--after", after, 0);
     if (Stream.of(since != null, oldest, newest, after != null).filter(given -> given).count()
         != 1) {

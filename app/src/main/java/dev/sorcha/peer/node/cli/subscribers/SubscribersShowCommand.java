@@ -35,7 +35,7 @@ final class SubscribersShowCommand extends SubscriberCommand {
   @Mixin private TextOutput output = new TextOutput();
 
   @Override
-  int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
+  protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     Document<SubscriberJson.Row> found =
         client()
             .get("/api/v1/subscribers", SubscriberJson.All.class)
@@ -105,6 +105,9 @@ final class SubscribersShowCommand extends SubscriberCommand {
             "rejected",
             SubscriberAdvice.rejections(row)
                 + (row.retrying() == 0 ? "" : ", and " + row.retrying() + " being retried")));
+    if (row.expired() > 0) {
+      rows.add(List.of("expired", Formats.count(row.expired(), "message")));
+    }
     if (row.rejectedWithoutCopy() > 0) {
       rows.add(List.of("no copy", Formats.count(row.rejectedWithoutCopy(), "further rejection")));
     }

@@ -32,7 +32,7 @@ final class SubscribersSkipCommand extends SubscriberCommand {
   @Mixin private TextOutput output = new TextOutput();
 
   @Override
-  int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
+  protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     UsageException.requireAtLeast("--sequence", sequence, 1);
     Document<SubscriberJson.Skipped> response =
         client()

@@ -43,12 +43,7 @@ final class SubscribersTopicsCommand extends SubscriberCommand {
   @Mixin private TextOutput output = new TextOutput();
 
   @Override
-  String requiredUpgrade() {
-    return "to 0.3.0 or later";
-  }
-
-  @Override
-  int runForSubscriber() throws CommandFailed, NodeUnreachable, ApiProblem {
+  protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     Document<SubscriberJson.TopicsChanged> response =
         client()
             .post(

@@ -186,9 +186,7 @@ public final class PublishCommand extends NodeCommand {
     WaitTarget wanted = WaitTarget.withCopies(target, copies);
     boolean isUrgent = wanted != null && wanted.isCustody();
     try (Sender sender = new Sender(node(), isUrgent)) {
-      if (wanted != null) {
-        SubmitWait.requireRight(sender.client());
-      }
+
       if (lines) {
         publishLines(sender, parsedHeaders);
       } else {

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
           + " control characters are escaped, and binary or very long payloads are shortened; --raw"
           + " and --output json have every byte. (late), (reused) and (retry) mark messages that"
           + " are out of order, and (expires TIME) or (expired TIME) those with a deadline."
-          + " Missing messages are reported on standard error.",
+          + " Missing and withheld messages are reported on standard error.",
       "",
       "Continues after a restart of the node. Exit status 0: --count is reached; 5: --timeout has"
           + " passed before that; 130: ^C."
@@ -96,6 +96,15 @@ public final class SubscribeCommand extends NodeCommand {
   private boolean strangers;
 
   @Option(
+      names = "--accept",
+      paramLabel = "KIND",
+      description =
+          "Also show expired messages, or those of retired keys. With --subscriber, also show late"
+              + " ones instead of setting them aside, or continue after a loss. Separate the words"
+              + " expired, retired, late and loss by commas.")
+  private List<String> accepted = new ArrayList<>();
+
+  @Option(
       names = "--raw",
       description = "Write only the bytes of the payloads, with nothing between them.")
   private boolean raw;
@@ -123,7 +132,13 @@ public final class SubscribeCommand extends NodeCommand {
     }
     try {
       return new DeliveryPrinter<>(
-              console(), node(), new Selection(selectionQuery()), subscriber, after, count)
+              console(),
+              node(),
+              new Selection(selectionQuery()),
+              subscriber,
+              after,
+              count,
+              StartOptions.gate(accepted))
           .run(timeout);
     } catch (ApiProblem problem) {
       if (problem.code().startsWith("CURSOR_")) {
@@ -199,8 +214,18 @@ public final class SubscribeCommand extends NodeCommand {
     }
 
     @Override
-    public void showGap(EventStream.Event event) {
-      reportGap(event.parse(GapJson.class).value());
+    public void showGap(GapJson gap) {
+      reportGap(gap);
+    }
+
+    @Override
+    public void showWithheld(Document<TopicJson.Message> document) {
+      TopicJson.Message notice = document.value();
+      reportLosses(notice);
+      console()
+          .say(
+              "the message at position %d is withheld (%s)"
+                  .formatted(notice.position(), Cells.text(String.valueOf(notice.withheld()))));
     }
   }
 

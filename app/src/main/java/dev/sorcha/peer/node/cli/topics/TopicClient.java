@@ -10,7 +10,6 @@ import dev.sorcha.peer.node.cli.http.EventStream;
 import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -23,14 +22,13 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Calls the routes about topics. A node without them is a {@link CommandFailed}. */
+/** Calls the routes about topics. */
 public final class TopicClient {
 
-  private final NodeClient client;
+  /** A list is for looking, so it shows what the node keeps from other readers. */
+  private static final String EVERYTHING = "&accept=expired,retired";
 
-  private interface Call<T> {
-    T make() throws CommandFailed, NodeUnreachable, ApiProblem;
-  }
+  private final NodeClient client;
 
   public TopicClient(NodeClient client) {
     this.client = client;
@@ -47,7 +45,7 @@ public final class TopicClient {
       Map<String, String> headers,
       MessageMarks marks,
       String key)
-      throws CommandFailed, NodeUnreachable, ApiProblem {
+      throws NodeUnreachable, ApiProblem {
     boolean isBatch = payloads.size() > 1;
     Map<String, String> fields = new HashMap<>();
     fields.put("Idempotency-Key", '"' + key + '"');
@@ -62,8 +60,7 @@ public final class TopicClient {
             ? (isBatch ? "/batch" : "/messages") + client.custodyQuery()
             : "/expiring?expiresAt=" + deadline + client.custodyQuery().replace('?', '&');
     byte[] body = isBatch ? batch(payloads, headers, deadline) : payloads.getFirst();
-    Call<JsonNode> post = () -> client.post("/api/v1/topics/" + topic + route, fields, body);
-    JsonNode response = deadline == 0 ? call(post) : callWithDeadline(post);
+    JsonNode response = client.post("/api/v1/topics/" + topic + route, fields, body);
     if (response instanceof ObjectNode object) {
       // The request has not waited, so these say nothing.
       object.remove(List.of("reached", "nodes"));
@@ -101,75 +98,36 @@ public final class TopicClient {
     }
   }
 
-  Document<TopicJson.TopicList> topics() throws CommandFailed, NodeUnreachable, ApiProblem {
-    return call(() -> client.get("/api/v1/topics", TopicJson.TopicList.class));
+  Document<TopicJson.TopicList> topics() throws NodeUnreachable, ApiProblem {
+    return client.get("/api/v1/topics", TopicJson.TopicList.class);
   }
 
   Document<TopicJson.TopicList> topics(String patterns, String after, int limit)
-      throws CommandFailed, NodeUnreachable, ApiProblem {
+      throws NodeUnreachable, ApiProblem {
     String path =
         "/api/v1/topics?topics=%s&after=%s&limit=%s"
             .formatted(NodeClient.encoded(patterns), NodeClient.encoded(after), limit);
-    JsonNode page = call(() -> client.get(path));
-    if (!page.has("truncated")) {
-      throw new CommandFailed(
-          ExitCode.FAILED, "the node cannot filter or page topics: upgrade it to 0.3.0 or later");
-    }
-    return Document.of(page, TopicJson.TopicList.class);
+    return client.get(path, TopicJson.TopicList.class);
   }
 
   /** Streams the messages that a query selects. */
-  EventStream messages(String query) throws CommandFailed, NodeUnreachable, ApiProblem {
+  EventStream messages(String query) throws NodeUnreachable, ApiProblem {
     return new EventStream(
-        call(() -> client.deliveries("/api/v1/messages/stream?" + query + "&gaps=true")),
+        client.deliveries("/api/v1/messages/stream?" + query + "&gaps=true"),
         CliJson.MAX_DOCUMENT_BYTES);
   }
 
   /** Returns the messages that a query selects, oldest first. There may be more after the last. */
   public List<Document<TopicJson.Message>> page(String query)
       throws CommandFailed, NodeUnreachable, ApiProblem {
-    return call(() -> LargeDocuments.get(client, "/api/v1/messages?" + query, TopicJson.Page.class))
+    return LargeDocuments.get(
+            client, "/api/v1/messages?" + query + EVERYTHING, TopicJson.Page.class)
         .elements(TopicJson.Page::messages, TopicJson.Message.class);
   }
 
   /** Returns the time by the node's clock, which the client learns from a response. */
-  public Instant now() throws CommandFailed, NodeUnreachable, ApiProblem {
-    call(() -> client.get("/api/v1/topics?limit=1"));
+  public Instant now() throws NodeUnreachable, ApiProblem {
+    client.get("/api/v1/topics?limit=1");
     return client.now();
-  }
-
-  private static <T> T callWithDeadline(Call<T> call)
-      throws CommandFailed, NodeUnreachable, ApiProblem {
-    try {
-      return call.make();
-    } catch (ApiProblem problem) {
-      if (problem.code().equals("NO_SUCH_PATH")
-          || String.valueOf(problem.getMessage()).contains("expiresAt: unknown member")) {
-        throw new CommandFailed(
-            ExitCode.REFUSED,
-            "the node cannot publish a message with a deadline: upgrade it to 0.5.0 or later");
-      }
-      throw problem;
-    }
-  }
-
-  private static <T> T call(Call<T> call) throws CommandFailed, NodeUnreachable, ApiProblem {
-    try {
-      return call.make();
-    } catch (ApiProblem problem) {
-      if (problem.code().equals("NO_SUCH_PATH")) {
-        throw new CommandFailed(
-            problem.exitCode(),
-            "the node does not support topics (NO_SUCH_PATH): upgrade it from 0.1.0 to 0.2.0 or"
-                + " later");
-      }
-      if (problem.code().equals("BAD_TOPIC")
-          && String.valueOf(problem.getMessage()).matches(".*topic: '(origin:|key:valid').*")) {
-        throw new CommandFailed(
-            problem.exitCode(),
-            "the node cannot filter by origin or key: upgrade it to 0.3.0 or later");
-      }
-      throw problem;
-    }
   }
 }

@@ -44,8 +44,7 @@ public record ListedItem(
       throws CommandFailed, NodeUnreachable, ApiProblem {
     byte[] start = PayloadText.decode(row.text(), row.data());
     try {
-      // A node of an earlier release sends no bodies.
-      if (start.length == 0 || Envelope.hasPrefix(start)) {
+      if (Envelope.hasPrefix(start)) {
         start = node.body(row);
       }
       if (Envelope.hasPrefix(start)) {

@@ -6,7 +6,6 @@ import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import java.time.Instant;
 import java.util.HashSet;
@@ -33,34 +32,20 @@ public final class StoredTransactions {
   }
 
   /** Returns the rows that a query selects, oldest first. There may be more after the last one. */
-  public List<DeliveryJson.Row> page(String query)
-      throws CommandFailed, NodeUnreachable, ApiProblem {
-    try {
-      return client
-          .get("/api/v1/transactions?" + query, DeliveryJson.Page.class)
-          .value()
-          .transactions();
-    } catch (ApiProblem problem) {
-      if (isUnsupported(problem)) {
-        throw new CommandFailed(
-            ExitCode.NOT_FOUND,
-            "the node cannot list its transactions: upgrade it from 0.1.0 to 0.2.0 or later");
-      }
-      throw problem;
-    }
+  public List<DeliveryJson.Row> page(String query) throws NodeUnreachable, ApiProblem {
+    return client
+        .get("/api/v1/transactions?" + query, DeliveryJson.Page.class)
+        .value()
+        .transactions();
   }
 
-  /** Returns up to ten transactions whose hash begins so; none if the node cannot search. */
+  /** Returns up to ten transactions whose hash begins so. */
   public List<DeliveryJson.Row> withPrefix(String digits) throws NodeUnreachable, ApiProblem {
-    try {
-      return page("prefix=" + digits);
-    } catch (CommandFailed earlierRelease) {
-      return List.of();
-    }
+    return page("prefix=" + digits);
   }
 
   /** Returns the time by the node's clock, which the client learns from a response. */
-  public Instant now() throws CommandFailed, NodeUnreachable, ApiProblem {
+  public Instant now() throws NodeUnreachable, ApiProblem {
     page("last=1");
     return client.now();
   }
@@ -85,9 +70,5 @@ public final class StoredTransactions {
       networks.add(network);
     }
     return networks.contains(network);
-  }
-
-  private static boolean isUnsupported(ApiProblem problem) {
-    return problem.status() == 404 || problem.status() == 405;
   }
 }

@@ -26,7 +26,7 @@ public final class SubmitWait {
 
   /**
    * Pause between two queries about one transaction. The node answers a query about custody when it
-   * is reached, unless it is of an earlier version.
+   * is reached.
    */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -92,20 +92,6 @@ public final class SubmitWait {
             + ". The node continues with accepted transactions: "
             + hints.in("'sorcha-peer tx HASH' shows their progress"));
     return dead > 0 ? ExitCode.REFUSED : ExitCode.TIMED_OUT;
-  }
-
-  /**
-   * Fails now if the token may not follow transactions, as at nodes before 0.3.0 without the right
-   * to read. A refusal after the publication would make a script publish again.
-   */
-  public static void requireRight(NodeClient client) throws NodeUnreachable, ApiProblem {
-    try {
-      var _ = new OutboxClient(client).statusOf(TxId.hash(new byte[0]));
-    } catch (ApiProblem problem) {
-      if (problem.code().equals("MISSING_RIGHT")) {
-        throw problem;
-      }
-    }
   }
 
   private Document<StatusJson> statusOf(TxId id, OutboxClient outbox, long end)

@@ -25,6 +25,8 @@ import dev.sorcha.peer.node.cli.terminal.StandardStreams;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -94,6 +96,12 @@ public final class WatchCommand extends NodeCommand {
   private @Nullable String subscriber;
 
   @Option(
+      names = "--accept",
+      paramLabel = "loss",
+      description = "With --subscriber: continue after a loss instead of staying suspended.")
+  private List<String> accepted = new ArrayList<>();
+
+  @Option(
       names = "--save",
       paramLabel = "DIR",
       converter = PathConverter.class,
@@ -146,7 +154,14 @@ public final class WatchCommand extends NodeCommand {
       table = new ItemTable(console());
     }
     try (TransferProgress _ = progress ? TransferProgress.start(console(), node()) : null) {
-      return new DeliveryPrinter<>(console(), node(), new Transactions(), subscriber, after, count)
+      return new DeliveryPrinter<>(
+              console(),
+              node(),
+              new Transactions(),
+              subscriber,
+              after,
+              count,
+              StartOptions.gate(accepted))
           .run(timeout);
     }
   }
@@ -166,22 +181,19 @@ public final class WatchCommand extends NodeCommand {
     @Override
     public Start start(NodeClient client) throws CommandFailed, NodeUnreachable, ApiProblem {
       if (since != null || last != null) {
-        // This also fails for a node of an earlier release, which would ignore both parameters.
+
         Instant now = new StoredTransactions(client).now();
         return new Start.ChosenByNode(
             since != null ? "&since=" + since.millis(now) : "&last=" + last);
       }
-      // A node of 0.1.0 does not say where it has begun a stream.
-      return subscriber == null
-          ? new Start.After(client.status().value().lastSequence())
-          : new Start.ChosenByNode("");
+      return new Start.ChosenByNode("");
     }
 
     @Override
     public EventStream open(NodeClient client, String parameters)
         throws NodeUnreachable, ApiProblem {
       String previews = table == null ? "" : StoredTransactions.PREVIEWS;
-      String query = parameters.substring(1) + previews + "&gaps=true";
+      String query = (parameters + previews + "&gaps=true").substring(1);
       EventStream stream =
           new EventStream(client.deliveries("/api/v1/transactions/stream?" + query));
       boolean isFirst = stored == null;
@@ -209,8 +221,8 @@ public final class WatchCommand extends NodeCommand {
     }
 
     @Override
-    public void showGap(EventStream.Event event) {
-      reportGap(event.parse(GapJson.class).value());
+    public void showGap(GapJson gap) {
+      reportGap(gap);
     }
   }
 

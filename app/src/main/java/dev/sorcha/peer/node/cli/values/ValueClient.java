@@ -8,7 +8,6 @@ import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import java.util.List;
 import java.util.Map;
@@ -136,18 +135,11 @@ final class ValueClient {
     try {
       return call.make();
     } catch (ApiProblem problem) {
-      switch (problem.code()) {
-        case "NO_SUCH_PATH" ->
-            // The code for "not found" would tell a script that a key or table is absent.
-            throw new CommandFailed(
-                ExitCode.REFUSED,
-                "the node does not support values (NO_SUCH_PATH): upgrade it to 0.5.0 or later");
-        case "TOO_LARGE" ->
-            // The usual remedy is about transactions.
-            throw new CommandFailed(
-                problem.exitCode(), "the node refused: " + problem.getMessage());
-        default -> throw problem;
+      if (problem.code().equals("TOO_LARGE")) {
+        // The usual remedy is about transactions.
+        throw new CommandFailed(problem.exitCode(), "the node refused: " + problem.getMessage());
       }
+      throw problem;
     }
   }
 }

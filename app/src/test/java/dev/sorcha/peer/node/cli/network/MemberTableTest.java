@@ -31,6 +31,7 @@ final class MemberTableTest {
         .put("id", id(digit))
         .put("name", name)
         .put("role", "full")
+        .put("status", "online")
         .put("until", 99 * DAY);
   }
 

@@ -6,6 +6,7 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.MessageOpener;
 import dev.sorcha.peer.node.api.service.reading.MessageQuery;
 import dev.sorcha.peer.node.api.service.reading.MessageReader;
@@ -21,6 +22,7 @@ import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.order.Placement;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 final class TopicApplication {
 
   private static final String NAME = "stock";
+
+  /** It resumes its subscriber itself, so that it sees each refusal. */
+  private static final Gate EVERY_MESSAGE =
+      new Gate(EnumSet.complementOf(EnumSet.of(Gate.Accept.LOSS)), false);
 
   private final World world;
   private final Messaging messaging;
@@ -118,10 +124,11 @@ final class TopicApplication {
       throws InterruptedException {
     var query =
         new MessageQuery(
-            MessageSelection.parse(messaging.sabotage.termsOf(filter)),
-            new StartPoint.After(isNamed ? 0 : cursor, ""),
-            Optional.of(NAME).filter(_ -> isNamed),
-            Optional.empty());
+                MessageSelection.parse(messaging.sabotage.termsOf(filter)),
+                new StartPoint.After(isNamed ? 0 : cursor, ""),
+                Optional.of(NAME).filter(_ -> isNamed),
+                Optional.empty())
+            .through(EVERY_MESSAGE);
     try (Feed feed = subscriptions.read(ShareOwner.EMBEDDED, reader, query).feed();
         MessageOpener opener = reader.opener()) {
       List<Delivered> rows = feed.next(Duration.ofNanos(1));

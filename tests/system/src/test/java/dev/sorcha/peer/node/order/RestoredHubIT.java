@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 @SuppressWarnings("NullAway.Init")
 final class RestoredHubIT {
-  private static final String EXCLUDED = "topics.key-not-valid";
 
   @TempDir Path folder;
   @AutoClose private Chain chain;
@@ -46,7 +45,9 @@ final class RestoredHubIT {
     // A new member gets the sales of the former key after its retirement.
     Site branch = chain.addHub("branch");
     chain.judge();
-    branch.waitUntil("counts them", () -> branch.findings().containsKey(EXCLUDED));
+    assertThat(chain.read(branch, chain.sales))
+        .map(it -> it.required("keyStatus").asString())
+        .containsExactly("former", "former", "former", "valid", "valid");
     for (Site site : chain.sites()) {
       site.waitUntil(
           "has no warning", () -> site.findings().values().stream().allMatch("info"::equals));
@@ -61,8 +62,8 @@ final class RestoredHubIT {
     chain.judgeSales(office);
     assertThat(chain.read(office, chain.sales))
         .map(it -> it.required("keyStatus").asString())
-        .containsExactly("valid", "retired", "retired", "valid", "valid");
-    office.waitUntil("counts them", () -> office.findings().containsKey(EXCLUDED));
+        .containsExactly("valid", "former", "former", "valid", "valid");
+
     assertThat(office.findings()).doesNotContainKey("topics.unrecovered");
   }
 

@@ -144,7 +144,7 @@ final class Site implements RunningNode, AutoCloseable {
    * Reads the next page of all topics. Like an operator, it continues after a gap that stops it.
    */
   List<JsonNode> nextMessages() throws Exception {
-    JsonNode page = get("/messages?topics=*&limit=1000&after=" + cursor);
+    JsonNode page = get("/messages?topics=*&accept=expired&limit=1000&after=" + cursor);
     if (page.has("resumeAfter")) {
       cursor = page.required("resumeAfter").asLong();
     } else if (page.has("code")) {
@@ -159,7 +159,10 @@ final class Site implements RunningNode, AutoCloseable {
   List<JsonNode> storedMessages(String topic) throws Exception {
     List<JsonNode> messages = new ArrayList<>();
     for (long after = 0; ; ) {
-      JsonNode page = get("/messages?limit=1000&topics=%s&after=%d".formatted(topic, after));
+      JsonNode page =
+          get(
+              "/messages?accept=expired,retired&limit=1000&topics=%s&after=%d"
+                  .formatted(topic, after));
       page.path("messages").forEach(messages::add);
       long next = page.required(page.has("resumeAfter") ? "resumeAfter" : "next").asLong();
       if (next <= after) {

@@ -244,7 +244,7 @@ final class LibraryScenariosIT {
   }
 
   @Test
-  void expiredMessagesOfAnyLibraryAreRejectedAndReachNoHandler() throws Exception {
+  void expiredMessagesOfAnyLibraryAreCountedAndReachNoHandler() throws Exception {
     long now = System.currentTimeMillis();
     forAll(driver -> {
       driver.connect(shop);
@@ -261,12 +261,12 @@ final class LibraryScenariosIT {
 
     forAll(driver -> {
       assertThat(awaitTexts(driver, drivers.size())).as("%s", driver).containsOnly("new");
-      JsonNode page = api.get(hub, "/subscribers/" + driver.own("commands") + "/rejections");
-      assertThat(
-              page.required("rejections").valueStream().map(it -> it.required("reason").asString()))
-          .as("%s", driver)
-          .hasSize(drivers.size())
-          .containsOnly("expired");
+      String name = driver.own("commands");
+      await("the count of " + name)
+          .atMost(Program.TIMEOUT)
+          .until(() -> expiredOf(name) == drivers.size());
+      assertThat(api.get(hub, "/subscribers/" + name + "/rejections").required("rejections"))
+          .isEmpty();
     });
   }
 
@@ -313,6 +313,15 @@ final class LibraryScenariosIT {
           .map(it -> it.required("cause").asString())
           .containsExactly("lost");
     });
+  }
+
+  private static int expiredOf(String subscriber) throws Exception {
+    return api.get(hub, "/subscribers")
+        .required("subscribers")
+        .valueStream()
+        .filter(it -> it.required("name").asString().equals(subscriber))
+        .mapToInt(it -> it.required("expired").asInt())
+        .sum();
   }
 
   private interface Step {

@@ -202,16 +202,20 @@ public record Grant(
   }
 
   /**
-   * The same for resuming a subscriber. Libraries resume whenever they may, and a ledger can rely
-   * on stopping at a gap, so a subscriber of transactions needs an operator or a token that is
-   * bound to it.
+   * The same for resuming a subscriber. A ledger can rely on stopping at a gap, so a subscriber of
+   * transactions needs an operator or a token that is bound to it.
    */
   public void requireResume(StoredSubscribers subscribers, String subscriber) {
     requireRead(subscribers, subscriber);
-    if (bindings.isEmpty()
-        && !subscribers.find(subscriber).map(Subscriber::readsTopics).orElse(true)) {
-      require(Right.OPERATE);
+    if (!subscribers.find(subscriber).map(Subscriber::readsTopics).orElse(true)
+        && !mayResumeTransactions()) {
+      throw missing(Right.OPERATE.word());
     }
+  }
+
+  /** Whether the holder may resume the subscribers of transactions that it may use. */
+  public boolean mayResumeTransactions() {
+    return !bindings.isEmpty() || has(Right.OPERATE);
   }
 
   /**

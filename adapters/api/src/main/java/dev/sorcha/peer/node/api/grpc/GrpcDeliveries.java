@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.api.service.reading.Feed;
 import dev.sorcha.peer.node.api.service.reading.GapWatch;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.MessageReader;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
@@ -146,10 +147,17 @@ final class GrpcDeliveries {
     grant.requireUse(subscribers, request.getSubscriber());
     OptionalLong after =
         request.hasAfter() || request.hasSince() ? OptionalLong.of(cursor) : OptionalLong.empty();
-    return request.hasShared()
-        ? subscriptions.join(
-            grant.shareOwner(), request.getSubscriber(), after, terms(request.getShared()))
-        : subscriptions.begin(grant.shareOwner(), request.getSubscriber(), after);
+    boolean acceptsLoss =
+        Gate.parse(request.getAcceptList(), false).accepts(Gate.Accept.LOSS)
+            && grant.mayResumeTransactions();
+    return subscriptions.resumingIf(
+        acceptsLoss,
+        request.getSubscriber(),
+        () ->
+            request.hasShared()
+                ? subscriptions.join(
+                    grant.shareOwner(), request.getSubscriber(), after, terms(request.getShared()))
+                : subscriptions.begin(grant.shareOwner(), request.getSubscriber(), after));
   }
 
   static SharingTerms terms(Sharing shared) {

@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.api.service.publishing.Publications;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.Feed;
 import dev.sorcha.peer.node.api.service.reading.GapWatch;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.MessageOpener;
 import dev.sorcha.peer.node.api.service.reading.MessageQuery;
 import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
@@ -192,7 +193,9 @@ final class GrpcTopics {
         Optional.of(request.getSubscriber()).filter(name -> !name.isEmpty()),
         request.hasShared()
             ? Optional.of(GrpcDeliveries.terms(request.getShared()))
-            : Optional.empty());
+            : Optional.empty(),
+        MessageQuery.MIN_WINDOW,
+        Gate.parse(request.getAcceptList(), request.getCountExcess()));
   }
 
   private void write(
@@ -214,6 +217,12 @@ final class GrpcTopics {
           bytes = 0;
           sendLarge(message.get(), caller, application, inParts);
           feed.written(row);
+          continue;
+        }
+        if (message.isPresent() && message.get().withheld().isPresent()) {
+          send(batch, feed, caller);
+          bytes = 0;
+          caller.onNext(noticeOf(message.get()));
           continue;
         }
         long size = message.map(it -> MESSAGE_BYTES + it.content().sizeBytes()).orElse(0);
@@ -252,6 +261,12 @@ final class GrpcTopics {
           () -> caller.onNext(partOf(message, 0, size)),
           () -> GrpcStream.awaitReady(caller));
     }
+  }
+
+  private static SubscribeMessagesResponse noticeOf(OpenedMessage notice) {
+    return SubscribeMessagesResponse.newBuilder()
+        .addWithheld(groupOf(notice).addMessages(messageOf(notice, 0, 0)))
+        .build();
   }
 
   private static SubscribeMessagesResponse partOf(OpenedMessage message, int offset, int maxBytes) {
@@ -318,6 +333,7 @@ final class GrpcTopics {
             .setExpiresAt(message.expiresAt())
             .setExpired(message.isExpired());
     message.content().headers().forEach(built::putHeaders);
+    message.withheld().map(Gate.Reason::word).ifPresent(built::setWithheld);
     for (NumberRange range : message.missing()) {
       built.addMissing(
           MissingMessages.newBuilder()

@@ -427,21 +427,21 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
 
   @Override
   public void acknowledge(AcknowledgeRequest request, StreamObserver<AcknowledgeResponse> caller) {
-    OptionalLong rewoundAt =
-        request.hasRewoundAt() ? OptionalLong.of(request.getRewoundAt()) : OptionalLong.empty();
     answer(
         caller,
-        () ->
-            AcknowledgeResponse.newBuilder()
-                .setAcknowledged(
-                    request.getSequencesCount() > 0
-                        ? acknowledgements.acknowledge(
-                            permitted(request.getSubscriber()),
-                            request.getSequencesList(),
-                            rewoundAt)
-                        : acknowledgements.acknowledge(
-                            permitted(request.getSubscriber()), request.getSequence(), rewoundAt))
-                .build());
+        () -> AcknowledgeResponse.newBuilder().setAcknowledged(cursorAfter(request)).build());
+  }
+
+  private long cursorAfter(AcknowledgeRequest request) {
+    String name = permitted(request.getSubscriber());
+    OptionalLong rewoundAt =
+        request.hasRewoundAt() ? OptionalLong.of(request.getRewoundAt()) : OptionalLong.empty();
+    if (request.getSequencesCount() > 0) {
+      return acknowledgements.acknowledge(name, request.getSequencesList(), rewoundAt);
+    }
+    return request.hasGap() && request.getSequence() == 0
+        ? acknowledgements.confirmGap(name, request.getGap())
+        : acknowledgements.acknowledge(name, request.getSequence(), rewoundAt);
   }
 
   @Override

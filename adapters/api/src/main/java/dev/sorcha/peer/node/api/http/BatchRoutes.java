@@ -179,10 +179,14 @@ final class BatchRoutes {
     String name = ctx.queryParam("subscriber");
     long cursor = after == null ? 0 : HttpDeliveries.cursor("after", after);
     if (name != null) {
-      return subscriptions.begin(
-          ApiAuthorizer.callerOf(ctx).shareOwner(),
+      return subscriptions.resumingIf(
+          StartParameters.acceptsLoss(ctx),
           name,
-          after == null ? OptionalLong.empty() : OptionalLong.of(cursor));
+          () ->
+              subscriptions.begin(
+                  ApiAuthorizer.callerOf(ctx).shareOwner(),
+                  name,
+                  after == null ? OptionalLong.empty() : OptionalLong.of(cursor)));
     }
     Feed feed =
         Parameter.flag(ctx, "skipPruned") ? reader.feedOfStored(cursor) : reader.feed(cursor);

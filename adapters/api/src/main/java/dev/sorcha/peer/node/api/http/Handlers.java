@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.api.service.BodyMemory;
 import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import dev.sorcha.peer.node.api.service.subscribers.StoredSubscribers;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** The objects that serve the routes of one server. {@code Operations} selects their methods. */
 final class Handlers {
@@ -43,6 +44,8 @@ final class Handlers {
   final InvitationRoutes invitations;
   final Dashboard dashboard;
   final StoredSubscribers storedSubscribers;
+
+  private final Supplier<String> version;
 
   Handlers(
       Services services,
@@ -80,5 +83,10 @@ final class Handlers {
     this.networkStatus = new NetworkStatusRoute(services);
     this.invitations = new InvitationRoutes(services);
     this.dashboard = dashboard;
+    this.version = services.monitor()::version;
+  }
+
+  String version() {
+    return version.get();
   }
 }

@@ -19,6 +19,7 @@ import dev.sorcha.peer.node.api.service.reading.GapWatch;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
+import dev.sorcha.peer.node.facts.ShareOwner;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -105,11 +106,14 @@ final class HttpDeliveries {
           : reader.feedOfStored(cursor);
     }
     String name = Objects.requireNonNullElse(ctx.queryParam("subscriber"), "");
-    return Parameter.flag(ctx, "shared")
-        ? subscriptions.join(
-            ApiAuthorizer.callerOf(ctx).shareOwner(), name, OptionalLong.of(cursor), terms(ctx))
-        : subscriptions.begin(
-            ApiAuthorizer.callerOf(ctx).shareOwner(), name, OptionalLong.of(cursor));
+    ShareOwner caller = ApiAuthorizer.callerOf(ctx).shareOwner();
+    return subscriptions.resumingIf(
+        StartParameters.acceptsLoss(ctx),
+        name,
+        () ->
+            Parameter.flag(ctx, "shared")
+                ? subscriptions.join(caller, name, OptionalLong.of(cursor), terms(ctx))
+                : subscriptions.begin(caller, name, OptionalLong.of(cursor)));
   }
 
   static SharingTerms terms(Context ctx) {

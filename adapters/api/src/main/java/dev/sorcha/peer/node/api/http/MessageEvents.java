@@ -35,7 +35,10 @@ final class MessageEvents {
   }
 
   void write(OpenedMessage message) throws IOException {
-    if (isCompact && previous != null && message.continues(previous)) {
+    if (message.withheld().isPresent()) {
+      writeText("id: " + message.row().sequence() + "\nevent: withheld\ndata: ");
+      TopicJson.Message.write(message, out);
+    } else if (isCompact && previous != null && message.continues(previous)) {
       writeRaw("event: next\ndata: " + message.id().hex(), message);
     } else {
       writeText("id: " + message.row().sequence() + "\nevent: message\ndata: ");
@@ -47,7 +50,7 @@ final class MessageEvents {
       }
     }
     out.write(HttpDeliveries.END_OF_EVENT);
-    previous = message;
+    previous = message.withheld().isEmpty() ? message : null;
   }
 
   private void writeRaw(String head, OpenedMessage message) throws IOException {

@@ -39,12 +39,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The routes that read the messages of topics. */
 final class MessageRoutes {
-  private static final Logger log = LoggerFactory.getLogger(MessageRoutes.class);
 
   private static final int MAX_PAGE_ATTEMPTS = 16;
   private static final int DEFAULT_LIMIT = 100;
@@ -117,16 +114,27 @@ final class MessageRoutes {
       ctx.contentType(ApiJson.TYPE);
       OutputStream out = ctx.res().getOutputStream();
       out.write(ascii("{\"schema\":\"" + TopicJson.Page.SCHEMA + "\",\"messages\":["));
-      for (int i = 0; i < messages.size(); i++) {
-        out.write(ascii(i == 0 ? "" : ","));
-        OpenedMessage message = messages.get(i);
-        writeOrDisconnect(ctx, () -> TopicJson.Message.write(message, out));
+      writeList(ctx, out, messages.stream().filter(it -> it.withheld().isEmpty()).toList());
+      List<OpenedMessage> notices =
+          messages.stream().filter(it -> it.withheld().isPresent()).toList();
+      if (!notices.isEmpty()) {
+        out.write(ascii("],\"withheld\":["));
+        writeList(ctx, out, notices);
       }
       out.write(ascii("],\"next\":" + next));
 
       out.write(ascii(page.gap().map(it -> ",\"gap\":" + GapJson.of(it).text()).orElse("") + "}"));
     } catch (InterruptedException stopping) {
       throw ApiException.interrupted();
+    }
+  }
+
+  private static void writeList(Context ctx, OutputStream out, List<OpenedMessage> messages)
+      throws IOException {
+    for (int i = 0; i < messages.size(); i++) {
+      out.write(ascii(i == 0 ? "" : ","));
+      OpenedMessage message = messages.get(i);
+      writeOrDisconnect(ctx, () -> TopicJson.Message.write(message, out));
     }
   }
 
@@ -260,9 +268,7 @@ final class MessageRoutes {
       Context ctx, MessageEvents.Form form, OutputStream out, Feed feed, List<Delivered> rows)
       throws IOException {
     MessageEvents events = new MessageEvents(form, out);
-    if (rows.isEmpty()) {
-      out.write(HttpDeliveries.HEARTBEAT);
-    }
+    boolean isSilent = true;
     try (MessageOpener opener = reader.opener()) {
       opener.readAhead(rows);
       for (Delivered row : rows) {
@@ -270,8 +276,12 @@ final class MessageRoutes {
         if (message.isPresent()) {
           writeOrDisconnect(ctx, () -> events.write(message.get()));
           feed.written(row);
+          isSilent = false;
         }
       }
+    }
+    if (isSilent) {
+      out.write(HttpDeliveries.HEARTBEAT);
     }
     out.flush();
   }
@@ -303,40 +313,13 @@ final class MessageRoutes {
       throw new ApiException(
           ErrorCode.BAD_PARAMETER, "topic: unknown parameter (expected: topics)");
     }
-    String first = ctx.queryParam("topics");
-    Optional<MessageSelection> kept =
-        subscriber
-            .flatMap(subscribers::find)
-            .filter(Subscriber::readsTopics)
-            .map(known -> MessageSelection.parse(known.topics()));
-    if (first == null && kept.isPresent()) {
-      return kept.get();
-    }
-    boolean withStrangers = Parameter.flag(ctx, "strangers");
-    MessageSelection asked = MessageQuery.select(Parameter.topics(ctx), withStrangers);
-    if (first != null
-        && !asked.signers().isAny()
-        && !asked.signers().equals(MessageQuery.select(first, withStrangers).signers())) {
-      // Version 0.2.0 reads only the first value, and would answer this request without the filter.
-      throw new ApiException(
-          ErrorCode.BAD_PARAMETER,
-          "topics: put origin: and key: into its first value, separated by commas");
-    }
-    if (first == null || kept.isEmpty()) {
-      return asked;
-    }
-    MessageSelection ofFirst = MessageQuery.select(first, withStrangers);
-    if (!ofFirst.equals(asked) && kept.equals(Optional.of(ofFirst))) {
-      // Version 0.2.0 created subscribers from the first value alone, and those must keep running.
-      log.warn(
-          "subscriber {} asks for {}, but reads only {}; change that with 'sorcha-peer subscribers"
-              + " topics NAME TOPIC'",
-          subscriber.orElseThrow(),
-          asked.topics(),
-          ofFirst.topics());
-      return ofFirst;
-    }
-    return asked;
+    return subscriber
+        .filter(_ -> ctx.queryParam("topics") == null)
+        .flatMap(subscribers::find)
+        .filter(Subscriber::readsTopics)
+        .map(known -> MessageSelection.parse(known.topics()))
+        .orElseGet(
+            () -> MessageQuery.select(Parameter.topics(ctx), Parameter.flag(ctx, "strangers")));
   }
 
   private MessageQuery query(
@@ -356,7 +339,8 @@ final class MessageRoutes {
             "window",
             MessageQuery.MIN_WINDOW,
             MessageQuery.MIN_WINDOW,
-            MessageQuery.MAX_WINDOW));
+            MessageQuery.MAX_WINDOW),
+        StartParameters.gate(ctx));
   }
 
   private static byte[] ascii(String text) {

@@ -114,6 +114,9 @@ final class Operations {
   private static final Query AFTER_HASH =
       text("afterHash", "Hash of the transaction at the cursor; another one there refuses it");
 
+  private static final Query ACCEPT =
+      oneOf("accept", List.of("loss"), "Resume the subscriber if it is suspended");
+
   private static final Query SINCE =
       number("since", 0, Long.MAX_VALUE, "Begin at this time of arrival, in Unix milliseconds");
 
@@ -159,6 +162,9 @@ final class Operations {
           "/admin/<path>",
           on -> on.dashboard.files()::serve);
 
+  /** Readers refuse a node without this header, because it has no gate. */
+  private static final String VERSION_HEADER = "Sorcha-Version";
+
   private Operations() {}
 
   /** Adds all routes to a server. Each checks the caller's right before it runs its handler. */
@@ -175,6 +181,7 @@ final class Operations {
           ctx -> {
             ApiAuthorizer.grantOf(ctx)
                 .ifPresent(grant -> authorize(grant, operation, ctx, handlers.storedSubscribers));
+            ctx.header(VERSION_HEADER, handlers.version());
             handler.handle(ctx);
           });
     }
@@ -238,6 +245,7 @@ final class Operations {
                     List.of("true", "false"),
                     "Continue past pruned transactions, as after=0 does"),
                 text("subscriber", "Read after the cursor that the node keeps under this name"),
+                ACCEPT,
                 number("limit", 1, BatchRoutes.MAX, "Most transactions"),
                 number("wait", 0, BatchRoutes.MAX_WAIT, "Longest wait for one, in seconds"))
             .answers(DELIVERIES),
@@ -268,6 +276,7 @@ final class Operations {
                 BODIES,
                 BODY_BYTES,
                 text("subscriber", "Name under which the node keeps the cursor"),
+                ACCEPT,
                 new Query(
                     "shared", Schemas.schema("type", "boolean"), "Share them with other streams"),
                 new Query(

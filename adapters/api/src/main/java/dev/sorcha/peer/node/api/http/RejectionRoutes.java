@@ -60,6 +60,11 @@ final class RejectionRoutes {
             ctx, MAX_REQUEST_BYTES, "{\"position\":7,\"reason\":\"…\"}", "position", "reason");
     long position = JsonBody.required("position", body.number("position"));
     ApiAuthorizer.callerOf(ctx).requireRead(rejections, name, position);
+    if (Parameter.flag(ctx, "expired")) {
+      rejections.countExpired(name, position);
+      changed(ctx, 0);
+      return;
+    }
     boolean isKept =
         rejections.add(
             name, position, body.text("reason").orElse(""), Parameter.flag(ctx, "countExcess"));

@@ -1,16 +1,18 @@
 package dev.sorcha.peer.node.api.http;
 
+import dev.sorcha.peer.node.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.node.api.httpserver.Parameter;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.HashPrefix;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import io.javalin.http.Context;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Parses the query parameters that say where a reader begins. */
+/** Parses the query parameters that say where a reader begins, and what it accepts. */
 final class StartParameters {
 
   private StartParameters() {}
@@ -43,6 +45,17 @@ final class StartParameters {
       return Optional.of(new StartPoint.Since(Long.parseLong(since)));
     }
     return last == 0 ? Optional.empty() : Optional.of(new StartPoint.Last(last));
+  }
+
+  /** Returns what the reader accepts. */
+  static Gate gate(Context ctx) {
+    return Gate.parse(ctx.queryParams("accept"), Parameter.flag(ctx, "countExcess"));
+  }
+
+  /** Whether the node shall resume a subscriber of transactions that is suspended. */
+  static boolean acceptsLoss(Context ctx) {
+    return gate(ctx).accepts(Gate.Accept.LOSS)
+        && ApiAuthorizer.callerOf(ctx).mayResumeTransactions();
   }
 
   /** Returns the beginning of the hash that a list is asked for. */

@@ -32,7 +32,11 @@ final class SubscriberOperations {
                   new Query(
                       "countExcess",
                       Schemas.schema("type", "boolean"),
-                      "Only count it if its origin has used its share, or there is no room"))
+                      "Only count it if its origin has used its share, or there is no room"),
+                  new Query(
+                      "expired",
+                      Schemas.schema("type", "boolean"),
+                      "Only count it as a message that has expired since it was sent"))
               .takes(RejectionJson.Reject.class)
               .answers(RejectionJson.Changed.class),
           Operation.of(

@@ -66,11 +66,17 @@ final class SubscriberRoutes {
     JsonBody body = JsonBody.readIgnoringUnknown(ctx, MAX_ACK_BYTES, "{\"sequence\":7}");
     List<Long> single = body.numbers("sequences");
     OptionalLong rewoundAt = Parameter.millis(ctx, "rewoundAt");
-    long cursor =
-        single.isEmpty()
-            ? acknowledgements.acknowledge(
-                name, JsonBody.required("sequence", body.number("sequence")), rewoundAt)
-            : acknowledgements.acknowledge(name, single, rewoundAt);
+    Optional<Long> gap = body.number("gap");
+    long cursor;
+    if (!single.isEmpty()) {
+      cursor = acknowledgements.acknowledge(name, single, rewoundAt);
+    } else if (gap.isPresent() && body.number("sequence").isEmpty()) {
+      cursor = acknowledgements.confirmGap(name, gap.get());
+    } else {
+      cursor =
+          acknowledgements.acknowledge(
+              name, JsonBody.required("sequence", body.number("sequence")), rewoundAt);
+    }
     HttpListener.json(
         ctx, 200, new SubscriberJson.Acknowledgement(SubscriberJson.ACK_SCHEMA, name, cursor));
   }

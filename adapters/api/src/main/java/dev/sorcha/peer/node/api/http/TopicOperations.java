@@ -53,6 +53,9 @@ final class TopicOperations {
                   + " origin:NAME or origin:ID for each trusted origin, and key:valid for only keys"
                   + " that were valid on arrival"),
           STRANGERS,
+          text(
+              "accept",
+              "Some of expired, late, retired and loss, separated by commas; by default none"),
           number(
               "after", 0, Long.MAX_VALUE, "Cursor: the last known position, or 0 for the oldest"),
           text(
@@ -182,6 +185,10 @@ final class TopicOperations {
                           "raw",
                           "Send payloads as bytes, in a format that extends server-sent events"),
                       flag("compact", "With raw: shorten the further messages of a request"),
+                      flag(
+                          "countExcess",
+                          "Only count the messages that cannot be set aside within their origin's"
+                              + " share"),
                       flag("shared", "Share them with other streams"),
                       number(
                           "prefetch",
@@ -202,6 +209,8 @@ final class TopicOperations {
                   new Content.Events(
                       Map.of(
                           "message",
+                          TopicJson.Message.class,
+                          "withheld",
                           TopicJson.Message.class,
                           "gap",
                           GapJson.class,

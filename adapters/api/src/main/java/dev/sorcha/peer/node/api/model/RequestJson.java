@@ -8,7 +8,13 @@ public final class RequestJson {
 
   private RequestJson() {}
 
-  public record AcknowledgeRequest(@Nullable Long sequence, @Nullable List<Long> sequences) {}
+  /**
+   * A request with one of these members.
+   *
+   * @param gap the end of a gap that the reader has learned of from an event of its own
+   */
+  public record AcknowledgeRequest(
+      @Nullable Long sequence, @Nullable List<Long> sequences, @Nullable Long gap) {}
 
   public record ReleaseRequest(List<Long> sequences, @Nullable Long delayMillis) {}
 

@@ -41,6 +41,7 @@ public final class SubscriberJson {
    * @param rejected the number of its rejections that wait for an operator
    * @param retrying the number of those that are being retried
    * @param rejectedWithoutCopy the number of further rejections, which were only counted
+   * @param expired the number of messages that had expired before it could handle them
    * @param next the item at which its handler fails, or else its oldest unacknowledged one
    * @param failure the handler's last error, until that item is acknowledged
    * @param pendingGap only if the node may lack messages after its cursor
@@ -63,6 +64,7 @@ public final class SubscriberJson {
       int rejected,
       int retrying,
       long rejectedWithoutCopy,
+      long expired,
       @Nullable Item next,
       @Nullable HandlerFailure failure,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable GapJson pendingGap) {
@@ -88,6 +90,7 @@ public final class SubscriberJson {
           view.rejected(),
           view.retrying(),
           view.rejectedWithoutCopy(),
+          view.expired(),
           status.next().map(Item::of).orElse(null),
           status.failure().orElse(null),
           view.pendingGap().map(GapJson::of).orElse(null));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.node.api.service.publishing.Publications;
 import dev.sorcha.peer.node.api.service.publishing.SubmitResult;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.MessageReader;
 import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.api.service.reading.TopicQuery;
@@ -67,9 +68,10 @@ public final class TopicJson {
    * @param requestIndex with the key, its place in that request, from 0
    * @param beganEarlier only on this node's first message of an origin and topic that has older
    *     ones
-   * @param keyStatus valid, retired or unknown, as of its arrival; absent before version 0.3.0
+   * @param keyStatus valid, former, retired or unknown, as of its arrival
    * @param expiresAt only if it has a deadline
    * @param expired only if the node judges that it must no longer be acted on
+   * @param withheld only on a notice in place of the message, which has no content: the reason
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Message(
@@ -99,9 +101,13 @@ public final class TopicJson {
       @Nullable Boolean beganEarlier,
       @Nullable String keyStatus,
       @Nullable Long expiresAt,
-      @Nullable Boolean expired) {
+      @Nullable Boolean expired,
+      @Nullable String withheld) {
 
     public static Message of(OpenedMessage message) {
+      if (message.withheld().isPresent()) {
+        return withoutPayload(message);
+      }
       var payload = message.content().payload().readAll();
       boolean isText = payload.size() <= Frame.MAX_WHOLE && payload.isValidUtf8();
       return of(
@@ -145,7 +151,8 @@ public final class TopicJson {
           message.beganEarlier() ? true : null,
           message.keyStatus().word(),
           message.expiresAt() == 0 ? null : message.expiresAt(),
-          message.isExpired() ? true : null);
+          message.isExpired() ? true : null,
+          message.withheld().map(Gate.Reason::word).orElse(null));
     }
 
     /** Writes the JSON of a message. A large payload goes from the disk to the stream in parts. */
@@ -170,11 +177,17 @@ public final class TopicJson {
   /**
    * Some messages.
    *
+   * @param withheld only if the reader does not get some messages: a notice for each
    * @param next the cursor for the following request
    * @param gap only if one follows the last message. The next message reports it too
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  public record Page(String schema, List<Message> messages, long next, @Nullable GapJson gap) {
+  public record Page(
+      String schema,
+      List<Message> messages,
+      @Nullable List<Message> withheld,
+      long next,
+      @Nullable GapJson gap) {
     public static final String SCHEMA = "messages/v1";
   }
 

@@ -68,7 +68,9 @@ final class DeadlinesIT {
 
   private RawHttp stream(String query) throws IOException {
     return node.apis.begin(
-        http, node.apis.token(), "GET /api/v1/messages/stream?after=0&" + query + " HTTP/1.1");
+        http,
+        node.apis.token(),
+        "GET /api/v1/messages/stream?after=0&accept=expired&" + query + " HTTP/1.1");
   }
 
   private void awaitPosition(long position) {
@@ -81,7 +83,11 @@ final class DeadlinesIT {
   }
 
   private List<String> page() throws Exception {
-    return get("/messages").path("messages").valueStream().map(DeadlinesIT::expiryOf).toList();
+    return get("/messages?accept=expired")
+        .path("messages")
+        .valueStream()
+        .map(DeadlinesIT::expiryOf)
+        .toList();
   }
 
   /** One empty message in the topic "a", with a deadline and the header "b". */
@@ -207,7 +213,12 @@ final class DeadlinesIT {
     var _ = stub.publish(request.build());
     awaitPosition(2);
 
-    var all = SubscribeMessagesRequest.newBuilder().addTopics("a").setAfter(0).build();
+    var all =
+        SubscribeMessagesRequest.newBuilder()
+            .addTopics("a")
+            .setAfter(0)
+            .addAccept("expired")
+            .build();
     assertThat(stub.subscribeMessages(all).next().getGroups(0).getMessagesList())
         .extracting(TopicMessage::getExpiresAt, TopicMessage::getExpired)
         .containsExactly(tuple(5L, true), tuple(FUTURE, false));

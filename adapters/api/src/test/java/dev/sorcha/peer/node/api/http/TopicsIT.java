@@ -620,10 +620,10 @@ final class TopicsIT {
 
     var all =
         withToken(NodeServiceGrpc.newBlockingStub(channel))
-            .subscribe(SubscribeRequest.getDefaultInstance());
+            .subscribe(SubscribeRequest.newBuilder().setEnvelopes(true).build());
     assertThat(List.of(all.next().getEnvelope(), all.next().getEnvelope()))
         .containsExactly(false, true);
-    try (RawHttp events = stream("/transactions/stream?after=0")) {
+    try (RawHttp events = stream("/transactions/stream?after=0&envelopes=true")) {
       assertThat(events.lineFrom("data: ")).doesNotContain("envelope");
       assertThat(events.lineFrom("data: ")).contains("\"envelope\":true");
     }
@@ -707,15 +707,6 @@ final class TopicsIT {
     createSubscriber("subscriber=erp&topics=orders");
 
     try (RawHttp again = stream("/messages/stream?subscriber=erp&strangers=0")) {
-      assertThat(again.line()).contains("200");
-    }
-  }
-
-  @Test
-  void subscriberOfOnlyTheFirstRepeatedTopicKeepsRunning() throws Exception {
-    createSubscriber("subscriber=erp&topics=orders");
-
-    try (RawHttp again = stream("/messages/stream?subscriber=erp&topics=orders&topics=returns")) {
       assertThat(again.line()).contains("200");
     }
   }
@@ -805,7 +796,7 @@ final class TopicsIT {
       assertThat(responses.next().getGap().getCause()).isEqualTo("absent");
       assertThat(asking.lineFrom("data: ")).isEqualTo("data: " + gap);
 
-      receive("orders", 1, "later");
+      node.deliver("later".getBytes(UTF_8));
 
       assertThat(responses.next().getSequence()).isOne();
       assertThat(asking.lineFrom("data: ")).contains("hash", gap);
@@ -976,10 +967,10 @@ final class TopicsIT {
             KeyValidity.UNKNOWN, KeyValidity.VALID, KeyValidity.VALID.then(0, KeyStatus.RETIRED))) {
       node.members.put(MILL.id(), mill.with(known));
       receive("prices", ++number, "tea");
-      awaitMessages("topics=prices", number);
+      awaitMessages("topics=prices&accept=retired", number);
     }
 
-    assertThat(get("/messages?topics=prices").findValuesAsString("keyStatus"))
+    assertThat(get("/messages?topics=prices&accept=retired").findValuesAsString("keyStatus"))
         .containsExactly("unknown", "valid", "retired");
     assertThat(get("/messages?topics=prices,key:valid").findValuesAsString("keyStatus"))
         .containsExactly("valid");
@@ -993,8 +984,8 @@ final class TopicsIT {
         MILL.id(), isRetired ? mill.with(KeyValidity.VALID.then(1, KeyStatus.RETIRED)) : mill);
     receive("prices", 1, "genuine");
     receive("prices", 1, "forged");
-    awaitMessages("topics=prices", 2);
-    createSubscriber("topics=prices&subscriber=till&after=0");
+    awaitMessages("topics=prices&accept=retired", 2);
+    createSubscriber("topics=prices&subscriber=till&accept=late,retired");
     post("/subscribers/till/skip", "{}");
     post("/subscribers/till/skip", "{}");
     post("/subscribers/till/rejections/retry", "{\"all\":true}");
@@ -1011,7 +1002,7 @@ final class TopicsIT {
     String origin = "origin:" + MILL.id().hex();
 
     assertThat(get("/messages?topics=a,origin:mill").toString()).contains("no member 'mill'");
-    assertThat(get("/messages?topics=a&topics=" + origin).toString()).contains("first value");
+
     assertThat(codeOf(get("/topics/waiting?topics=a," + origin))).isEqualTo("BAD_TOPIC");
   }
 

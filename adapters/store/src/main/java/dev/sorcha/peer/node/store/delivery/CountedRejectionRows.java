@@ -35,6 +35,17 @@ public final class CountedRejectionRows {
         rejection.rejectedAt());
   }
 
+  /** Counts a rejection that comes in order, unless an earlier stream has counted its position. */
+  static void addOnce(Connection on, Rejection rejection) throws SQLException {
+    String covered =
+        "SELECT count(*) FROM counted_rejections WHERE subscriber = ? AND origin = ?"
+            + " AND ? BETWEEN first_position AND last_position";
+    String origin = rejection.origin().map(PeerId::hex).orElse("");
+    if (Sql.number(on, covered, rejection.subscriber(), origin, rejection.position()) == 0) {
+      add(on, rejection);
+    }
+  }
+
   /** Returns the rows of all subscribers, the highest count first. */
   public static List<CountedRejections> all(Connection on) throws SQLException {
     return Sql.list(

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +37,6 @@ public final class RejectionRows {
    */
   public static boolean add(Connection on, Rejection rejection, Rejection.Cause cause)
       throws SQLException {
-    Delivery item = rejection.item();
     boolean isDeliberate = !cause.isFailure();
     boolean isVerdict = isDeliberate || cause == Rejection.Cause.GAVE_UP;
     if (renew(on, rejection, isDeliberate, isVerdict)) {
@@ -49,6 +49,42 @@ public final class RejectionRows {
       }
       return false;
     }
+    insert(on, rejection, place.getAsInt(), isVerdict);
+    return true;
+  }
+
+  /**
+   * Adds the rejections of some messages of one envelope, all or none, and leaves those that exist
+   * as they are. They share a copy, so the room is measured only for the first new one.
+   *
+   * @return false if a limit is reached. The cause may ask to count them then
+   */
+  public static boolean addAll(Connection on, List<Rejection> messages, Rejection.Cause cause)
+      throws SQLException {
+    String known = "SELECT count(*) FROM rejections WHERE subscriber = ? AND position = ?";
+    List<Rejection> added = new ArrayList<>();
+    for (Rejection message : messages) {
+      if (Sql.number(on, known, message.subscriber(), message.position()) == 0) {
+        added.add(message);
+      }
+    }
+    if (added.isEmpty()) {
+      return true;
+    }
+    OptionalInt place = RejectionRoom.place(on, added.getFirst(), cause);
+    for (Rejection message : added) {
+      if (place.isPresent()) {
+        insert(on, message, place.getAsInt(), false);
+      } else if (cause == Rejection.Cause.SET_ASIDE_OR_COUNTED) {
+        CountedRejectionRows.addOnce(on, message);
+      }
+    }
+    return place.isPresent();
+  }
+
+  private static void insert(Connection on, Rejection rejection, int place, boolean isVerdict)
+      throws SQLException {
+    Delivery item = rejection.item();
     Sql.update(
         on,
         "INSERT INTO rejections SELECT name, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ? FROM subscribers"
@@ -61,11 +97,10 @@ public final class RejectionRows {
         rejection.indexEntry(),
         rejection.reason(),
         rejection.rejectedAt(),
-        place.getAsInt(),
+        place,
         isVerdict,
         rejection.origin().map(PeerId::hex).orElse(""),
         rejection.subscriber());
-    return true;
   }
 
   /**

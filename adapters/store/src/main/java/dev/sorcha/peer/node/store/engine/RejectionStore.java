@@ -37,6 +37,16 @@ public final class RejectionStore {
     });
   }
 
+  /** The same for some messages of one envelope; see {@link RejectionRows#addAll}. */
+  public CompletableFuture<Boolean> addAll(
+      List<Rejection> messages, List<byte[]> chunks, Rejection.Cause cause) {
+    return writer.edit(on -> {
+      boolean isKept = RejectionRows.addAll(on, messages, cause);
+      RejectionRows.addChunks(on, messages.getFirst().item().id(), 0, isKept ? chunks : List.of());
+      return isKept;
+    });
+  }
+
   /** Counts a transaction on which a handler may have given up, and for which there was no room. */
   public void countUnkept() {
     unkept.incrementAndGet();

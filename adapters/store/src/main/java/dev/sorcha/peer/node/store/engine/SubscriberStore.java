@@ -10,6 +10,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.store.delivery.BookmarkRows;
 import dev.sorcha.peer.node.store.delivery.DeliveryRange;
+import dev.sorcha.peer.node.store.delivery.ExpiredCountRows;
 import dev.sorcha.peer.node.store.delivery.SubscriberRows;
 import dev.sorcha.peer.node.store.delivery.VerdictRows;
 import dev.sorcha.peer.node.store.log.LogReads;
@@ -120,6 +121,16 @@ public final class SubscriberStore {
   public CompletableFuture<OptionalLong> acknowledge(
       String name, long sequence, Subscriber.Handled handled) {
     return writer.edit(on -> SubscriberRows.acknowledge(on, name, sequence, handled));
+  }
+
+  /** Counts messages that had expired before a subscriber could handle them. */
+  public CompletableFuture<?> countExpired(String name, long count) {
+    return writer.edit(on -> ExpiredCountRows.add(on, name, count));
+  }
+
+  /** Those numbers, by subscriber. */
+  public Map<String, Long> expiredCounts() throws StoreException {
+    return reader.query(ExpiredCountRows::all);
   }
 
   /** Suspends a subscriber at a gap; false if it does not exist or knows of the gap already. */

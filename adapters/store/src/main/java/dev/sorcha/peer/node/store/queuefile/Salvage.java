@@ -158,6 +158,7 @@ public final class Salvage {
             "rejections",
             "rejected_chunks",
             "counted_rejections",
+            "expired_counts",
             // Without their progress, the publisher completes these two from the log.
             "publication_keys",
             "publication_heads",

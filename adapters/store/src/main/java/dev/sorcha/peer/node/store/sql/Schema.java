@@ -275,6 +275,13 @@ public record Schema(String content, int applicationId, int before, List<String>
                 rejected_at INTEGER NOT NULL,
                 PRIMARY KEY (subscriber, origin)
               ) STRICT;
+              """,
+              """
+              -- How many messages had expired before a subscriber could handle them.
+              CREATE TABLE expired_counts (
+                subscriber TEXT PRIMARY KEY REFERENCES subscribers ON DELETE CASCADE,
+                count INTEGER NOT NULL
+              ) STRICT;
               """));
 
   /** Known peers. */

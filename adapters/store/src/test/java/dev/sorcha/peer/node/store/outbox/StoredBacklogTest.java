@@ -240,6 +240,7 @@ final class StoredBacklogTest {
       OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN bookmark_position");
       OpenStore.run(shell, "DROP TABLE rejections");
       OpenStore.run(shell, "DROP TABLE counted_rejections");
+      OpenStore.run(shell, "DROP TABLE expired_counts");
       OpenStore.run(shell, "DROP TABLE rejected_chunks");
       OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN topics");
       OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN application");

@@ -85,7 +85,7 @@ public final class IndexWriter {
             .apply(envelope.key())
             .in(envelope.header().topic())
             .validity()
-            .at(envelope.sequence(), envelope.receivedAt());
+            .at(envelope.sequence(), envelope.receivedAt(), envelope.header().time());
     var entry =
         new IndexEntry(
             last + envelope.count(),

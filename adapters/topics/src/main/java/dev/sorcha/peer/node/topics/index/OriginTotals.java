@@ -2,7 +2,6 @@ package dev.sorcha.peer.node.topics.index;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.topics.order.KeyStatus;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,12 +17,8 @@ public final class OriginTotals {
   /** The limit for members. In an open network, further origins are not counted. */
   private static final int MAX_ORIGINS = 10_000;
 
-  /**
-   * The sums of one origin.
-   *
-   * @param notValid the messages whose key was not valid when they arrived
-   */
-  public record Total(long envelopes, long bytes, long notValid) {}
+  /** The sums of one origin. */
+  public record Total(long envelopes, long bytes) {}
 
   private final IndexFile file;
   private final Map<PeerId, Total> totals = new LinkedHashMap<>();
@@ -58,12 +53,8 @@ public final class OriginTotals {
     if (entry.last() <= uncountedThrough || MessageSelection.isOfStrangers(entry.listing())) {
       return;
     }
-    Total before = totals.getOrDefault(entry.origin(), new Total(0, 0, 0));
-    Total after =
-        new Total(
-            before.envelopes() + sign,
-            before.bytes() + sign * entry.sizeBytes(),
-            before.notValid() + (entry.keyStatus() == KeyStatus.VALID ? 0 : sign * entry.count()));
+    Total before = totals.getOrDefault(entry.origin(), new Total(0, 0));
+    Total after = new Total(before.envelopes() + sign, before.bytes() + sign * entry.sizeBytes());
     if (after.envelopes() <= 0) {
       totals.remove(entry.origin());
     } else if (before.envelopes() > 0 || totals.size() < MAX_ORIGINS) {

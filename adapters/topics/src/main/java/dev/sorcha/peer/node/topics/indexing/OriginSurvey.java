@@ -9,7 +9,6 @@ import dev.sorcha.peer.node.topics.index.IndexTables;
 import dev.sorcha.peer.node.topics.index.OriginTotals;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,8 +22,7 @@ record OriginSurvey(TopicContext context, IndexTables tables, IndexLimits limits
     OriginTotals totals = tables.entries().totals();
     totals.countEarlier(ENTRIES_PER_TICK);
     Map<PeerId, OriginTotals.Total> all = totals.byOrigin();
-    return new OriginFacts(
-        retention(all), streams(), context.admitted().areKnown() ? excluded(all) : List.of());
+    return new OriginFacts(retention(all), streams());
   }
 
   /** Retention limits both bytes and records, so either leader may take the larger share. */
@@ -51,16 +49,6 @@ record OriginSurvey(TopicContext context, IndexTables tables, IndexLimits limits
             .streams()
             .heaviestOrigin()
             .map(it -> share(it.getKey(), (double) it.getValue() / limits.maxStreams()));
-  }
-
-  private List<OriginFacts.Excluded> excluded(Map<PeerId, OriginTotals.Total> all) {
-    return all.entrySet().stream()
-        .filter(it -> it.getValue().notValid() > 0)
-        .map(it ->
-            new OriginFacts.Excluded(
-                context.origins().apply(it.getKey()).label(), it.getValue().notValid()))
-        .sorted(Comparator.comparingLong(OriginFacts.Excluded::messages).reversed())
-        .toList();
   }
 
   private OriginFacts.Share share(PeerId id, double share) {

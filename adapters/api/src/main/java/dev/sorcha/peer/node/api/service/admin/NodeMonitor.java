@@ -17,6 +17,9 @@ public interface NodeMonitor {
 
   NodeFacts facts();
 
+  /** Returns the version of this program. Does not block. */
+  String version();
+
   /** Returns findings that are at most half a second old. Blocks for about a second at most. */
   HealthVerdict health();
 

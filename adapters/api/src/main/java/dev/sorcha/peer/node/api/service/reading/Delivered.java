@@ -71,6 +71,20 @@ public record Delivered(
         false);
   }
 
+  Delivered withGap(Optional<Gap> passed) {
+    return new Delivered(
+        sequence,
+        id,
+        sizeBytes,
+        receivedAtMillis,
+        fromPeer,
+        passed,
+        message,
+        isRetry,
+        isOvertaken,
+        rewoundAt);
+  }
+
   public Delivered asOvertaken() {
     return new Delivered(
         sequence,

@@ -39,6 +39,24 @@ public interface Feed extends AutoCloseable {
   boolean sending(Delivered row);
 
   /**
+   * Takes the place of {@link #sending} for a message.
+   *
+   * @return what to write, which may be a {@linkplain OpenedMessage#withheld notice}
+   */
+  default Optional<OpenedMessage> admit(OpenedMessage message) {
+    return sending(message.row()) ? Optional.of(message) : Optional.empty();
+  }
+
+  /**
+   * Takes the place of {@link #sending} for a row that is not written. A subscriber's cursor passes
+   * it once all earlier rows are acknowledged.
+   */
+  default void withhold(Withheld row) {}
+
+  /** Moves a subscriber's cursor past the withheld rows that it may pass, and awaits the fsync. */
+  default void passWithheld() {}
+
+  /**
    * Returns how often a shared subscriber's row was given to workers since the node's start, this
    * time included; 0 if the rows are not shared.
    */

@@ -92,7 +92,8 @@ public final class MessageOpener implements AutoCloseable {
   }
 
   /**
-   * Returns the message of a row that is about to be written; empty if the feed has taken it back.
+   * Returns what to write for a row, as the reader's {@link Gate} decides: its message, a notice,
+   * or nothing.
    *
    * @throws ApiException with the reason if the stream must end
    */
@@ -104,7 +105,7 @@ public final class MessageOpener implements AutoCloseable {
     if (message.isEmpty()) {
       feed.requireUndamaged(row);
     }
-    return message.filter(_ -> feed.sending(row));
+    return message.flatMap(feed::admit);
   }
 
   /** Returns the message of a row; empty if neither this node nor a linked peer has its bytes. */
@@ -146,7 +147,8 @@ public final class MessageOpener implements AutoCloseable {
             slot.requestIndex(),
             body,
             deliveries,
-            isExpired));
+            isExpired,
+            Optional.empty()));
   }
 
   private @Nullable Opened load(IndexEntry entry, boolean mayRecover) {

@@ -18,7 +18,8 @@ public record MessageQuery(
     StartPoint start,
     Optional<String> subscriber,
     Optional<SharingTerms> sharing,
-    int window) {
+    int window,
+    Gate gate) {
 
   /**
    * The default window, which is also the smallest, and the only one for transactions. It is the
@@ -33,7 +34,11 @@ public record MessageQuery(
       StartPoint start,
       Optional<String> subscriber,
       Optional<SharingTerms> sharing) {
-    this(selection, start, subscriber, sharing, MIN_WINDOW);
+    this(selection, start, subscriber, sharing, MIN_WINDOW, Gate.DEFAULT);
+  }
+
+  public MessageQuery through(Gate other) {
+    return new MessageQuery(selection, start, subscriber, sharing, window, other);
   }
 
   /**

@@ -66,7 +66,7 @@ public final class MessageReader {
    *
    * @throws ApiException with CURSOR_TOO_OLD or CURSOR_AHEAD
    */
-  public Reading open(MessageRows rows, StartPoint start) {
+  public Reading open(MessageRows rows, StartPoint start, Gate gate) {
     long cursor = rows.cursorOf(start);
     if (start instanceof StartPoint.After(long position, String id) && !id.isEmpty()) {
       requireSameHistory(
@@ -74,7 +74,8 @@ public final class MessageReader {
           HashPrefix.parse(id).orElseGet(() -> new HashPrefix(Ids.transaction(id).hex())));
     }
     boolean isChosen = start instanceof StartPoint.Since || start instanceof StartPoint.Last;
-    return new Reading(rows.feed(cursor, isChosen), OptionalLong.of(cursor));
+    return new Reading(
+        new AnonymousGate(rows.feed(cursor, isChosen), gate), OptionalLong.of(cursor));
   }
 
   /** A subscriber with a mistyped name would silently pass over the messages that it needs. */

@@ -1,15 +1,19 @@
 package dev.sorcha.peer.node.api.service.reading;
 
+import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeOutline;
+import dev.sorcha.peer.node.topics.envelope.Payload;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.NumberRange;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * A delivered message with its content.
@@ -19,6 +23,7 @@ import java.util.List;
  * @param requestIndex its place in that request, from 0
  * @param deliveries see {@link Feed#deliveries}
  * @param isExpired the node's judgement when it opened the message
+ * @param withheld present if this is only a notice, which has neither payload nor headers
  */
 public record OpenedMessage(
     Delivered row,
@@ -31,7 +36,36 @@ public record OpenedMessage(
     int requestIndex,
     EnvelopeOutline.Body content,
     int deliveries,
-    boolean isExpired) {
+    boolean isExpired,
+    Optional<Gate.Reason> withheld) {
+
+  /** Returns this message as part of a row that reports another gap. */
+  public OpenedMessage in(Delivered other) {
+    return other.gap().equals(row.gap()) ? this : with(other, content, withheld);
+  }
+
+  OpenedMessage asNotice(Gate.Reason reason) {
+    var empty =
+        new EnvelopeOutline.Body(Map.of(), content.marks(), Payload.of(ByteString.EMPTY), 0);
+    return with(row, empty, Optional.of(reason));
+  }
+
+  private OpenedMessage with(
+      Delivered other, EnvelopeOutline.Body body, Optional<Gate.Reason> reason) {
+    return new OpenedMessage(
+        other,
+        entry,
+        origin,
+        header,
+        index,
+        application,
+        idempotencyKey,
+        requestIndex,
+        body,
+        deliveries,
+        isExpired,
+        reason);
+  }
 
   public TxId id() {
     return Envelope.messageId(entry.identity(), index);

@@ -6,7 +6,6 @@ import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
-import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.values.MessageSource;
 import dev.sorcha.peer.node.values.TableId;
 import dev.sorcha.peer.node.values.TableMessage;
@@ -44,7 +43,7 @@ public final class TableMessages implements MessageSource {
                   new TableId(message.header().topic(), entry.origin()),
                   opener.signer(),
                   message.origin().generation(),
-                  entry.keyStatus() == KeyStatus.RETIRED,
+                  entry.keyStatus().isRetired(),
                   message.content().marks(),
                   message.header().time(),
                   message.content().payload()));

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Applies what named subscribers say about their rows: they acknowledge, release or extend them.
@@ -126,11 +125,8 @@ public final class Acknowledgements {
     requireNotShared(name);
     live.retriesOf(name).acknowledge(List.of(sequence));
     Optional<LiveSubscribers.Live> before = live.find(name);
-    Map<Subscriber, Bookmark> bookmark =
-        live.readsTopics(name) ? stored.secureCursor(name, sequence) : Map.of();
-    Optional<CompletableFuture<OptionalLong>> moving =
-        before.flatMap(of -> live.advance(name, of, sequence, rewoundAt, bookmark));
-    if (moving.isEmpty()) {
+    Optional<Long> moved = before.flatMap(of -> advance(name, of, sequence, rewoundAt));
+    if (moved.isEmpty()) {
       long kept =
           stored.find(name).orElseThrow(() -> StoredSubscribers.noSuch(name)).acknowledged();
       if (sequence > kept) {
@@ -144,9 +140,54 @@ public final class Acknowledgements {
       }
       return kept;
     }
-    long cursor = backend.await(moving.get()).orElseThrow(() -> StoredSubscribers.noSuch(name));
-    before.ifPresent(of -> live.advanced(of, cursor));
+    return Math.max(moved.get(), passWithheld(name, before.orElseThrow()));
+  }
+
+  /** Returns the cursor after the fsync; empty if the sequence counts as not sent. */
+  private Optional<Long> advance(
+      String name, LiveSubscribers.Live of, long sequence, OptionalLong rewoundAt) {
+    Map<Subscriber, Bookmark> bookmark =
+        live.readsTopics(name) ? stored.secureCursor(name, sequence) : Map.of();
+    Optional<Long> cursor =
+        live.advance(name, of, sequence, rewoundAt, bookmark)
+            .map(it -> backend.await(it).orElseThrow(() -> StoredSubscribers.noSuch(name)));
+    cursor.ifPresent(it -> live.advanced(of, it));
     return cursor;
+  }
+
+  /**
+   * Notes that a reader has learned of a gap that no row follows yet, so that its cursor may pass
+   * the withheld rows to which the gap belongs. It changes nothing for any other gap.
+   *
+   * @return the cursor
+   * @throws ApiException with BAD_SUBSCRIBER or NO_SUCH_SUBSCRIBER
+   */
+  public long confirmGap(String name, long through) {
+    live.shared(name).ifPresent(rows -> rows.confirmGap(through));
+    live.find(name).ifPresent(of -> live.onGapConfirmed(of, through));
+    passWithheld(name);
+    return stored.require(name).acknowledged();
+  }
+
+  /** Moves the cursor of an exclusive subscriber past the withheld rows that it may pass. */
+  void passWithheld(String name) {
+    live.find(name).ifPresent(of -> passWithheld(name, of));
+  }
+
+  /**
+   * Expired messages are counted here, because the cursor passes each position once.
+   *
+   * @return the new cursor, or 0
+   */
+  private long passWithheld(String name, LiveSubscribers.Live of) {
+    Optional<WithheldRuns.Passed> passed = live.takePassable(of);
+    Optional<Long> cursor =
+        passed.flatMap(it -> advance(name, of, it.cursor(), OptionalLong.empty()));
+    if (cursor.isPresent() && passed.get().expired() > 0) {
+      backend.await(
+          Backend.write(backend.store().subscribers().countExpired(name, passed.get().expired())));
+    }
+    return cursor.orElse(0L);
   }
 
   private void awaitSaved(String name, long position) {

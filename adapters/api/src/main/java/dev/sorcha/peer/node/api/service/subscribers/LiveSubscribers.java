@@ -6,8 +6,10 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.reading.CursorFeed;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.RowSource;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
+import dev.sorcha.peer.node.api.service.reading.Withheld;
 import dev.sorcha.peer.node.facts.Subscriber;
 import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -23,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -56,6 +59,7 @@ public final class LiveSubscribers {
     private Subscriber.Rewind rewind = Subscriber.Rewind.NONE;
     private long sentThrough;
     private long acknowledged;
+    private WithheldRuns withheld = new WithheldRuns();
     private Optional<SubscriberFeed> stream = Optional.empty();
     private Optional<SharedSubscription> shared = Optional.empty();
 
@@ -80,13 +84,16 @@ public final class LiveSubscribers {
    *
    * @param restarts the value of {@link LiveSubscribers#restarts()} before the cursor was read
    * @param mark adds to a row what its reader must know about rewinds and newer messages
+   * @param gated puts the reader's gate before its rows
    */
   record Opening(
       long restarts,
       Subscriber kept,
       RowSource source,
       CursorFeed rows,
-      UnaryOperator<Delivered> mark) {}
+      UnaryOperator<Delivered> mark,
+      Gate gate,
+      UnaryOperator<Feed> gated) {}
 
   public LiveSubscribers(Backend backend) {
     this.backend = backend;
@@ -108,36 +115,38 @@ public final class LiveSubscribers {
   }
 
   /** Makes a stream the subscriber's only one. Empty if its cursor must be read again. */
-  Optional<Feed> attachExclusive(Opening opening, int window) {
+  Optional<Feed> attachExclusive(Opening opening, int window, Runnable passWithheld) {
     String name = opening.kept().name();
     return attach(
         opening,
         of -> {
-          SubscriberFeed feed = new SubscriberFeed(this, name, opening.rows(), window);
+          SubscriberFeed feed =
+              new SubscriberFeed(this, name, opening.rows(), window, passWithheld);
+          of.withheld = new WithheldRuns();
           of.acknowledged = Math.max(of.acknowledged, opening.kept().acknowledged());
           of.end(taken(name));
           of.retries.forget(List.of());
           of.stream = Optional.of(feed);
           of.shared = Optional.empty();
-          return of.retries.mixedInto(
-              feed, ChronoUnit.FOREVER.getDuration(), opening.source()::selects, opening.mark());
+          return of.retries.mixedInto(feed, ChronoUnit.FOREVER.getDuration(), opening);
         });
   }
 
   /** Adds a stream to those that share the rows. Empty if its cursor must be read again. */
-  Optional<Feed> attachShared(Opening opening, SharingTerms terms) {
+  Optional<Feed> attachShared(Opening opening, SharingTerms terms, LongConsumer awaitSaved) {
     return attach(
         opening,
         of -> {
           of.stream.ifPresent(before -> before.end(taken(opening.kept().name())));
           of.stream = Optional.empty();
+          of.withheld = new WithheldRuns();
           SharedSubscription shared =
               of.shared
                   .filter(SharedSubscription::isLive)
-                  .orElseGet(() -> new SharedSubscription(backend, opening.kept(), opening.rows()));
+                  .orElseGet(() ->
+                      new SharedSubscription(backend, opening.kept(), opening.rows(), awaitSaved));
           of.shared = Optional.of(shared);
-          return of.retries.mixedInto(
-              shared.join(terms), terms.ackTime(), opening.source()::selects, opening.mark());
+          return of.retries.mixedInto(shared.join(terms), terms.ackTime(), opening);
         });
   }
 
@@ -361,8 +370,42 @@ public final class LiveSubscribers {
         of.sentThrough = Math.max(of.sentThrough, sequence);
         if (sequence > of.acknowledged) {
           stream.sent(sequence);
+          of.withheld.onSent(sequence);
         }
       }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void withholding(SubscriberFeed stream, Withheld row) {
+    lock.lock();
+    try {
+      stream.requireLive();
+      Live of = live.get(stream.name());
+      if (of != null && row.sequence() > of.acknowledged) {
+        of.sentThrough = Math.max(of.sentThrough, row.sequence());
+        of.withheld.onWithheld(row);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Takes the withheld rows that the cursor may pass now. */
+  Optional<WithheldRuns.Passed> takePassable(Live of) {
+    lock.lock();
+    try {
+      return of.withheld.pass(of.acknowledged);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void onGapConfirmed(Live of, long through) {
+    lock.lock();
+    try {
+      of.withheld.onGapConfirmed(through);
     } finally {
       lock.unlock();
     }

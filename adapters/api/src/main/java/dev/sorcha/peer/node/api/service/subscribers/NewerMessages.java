@@ -5,7 +5,6 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
-import dev.sorcha.peer.node.topics.order.KeyStatus;
 import dev.sorcha.peer.node.topics.order.Placement;
 
 /** Looks for the messages that have overtaken a rejected one. */
@@ -46,7 +45,6 @@ final class NewerMessages {
   /** What a retired key signs out of order must not make its successor's retry late. */
   private static boolean overtakes(IndexEntry later, IndexEntry retried) {
     return later.origin().equals(retried.origin())
-        && (later.keyStatus() != KeyStatus.RETIRED
-            || later.placement().kind() == Placement.Kind.NEXT);
+        && (!later.keyStatus().isRetired() || later.placement().kind() == Placement.Kind.NEXT);
   }
 }

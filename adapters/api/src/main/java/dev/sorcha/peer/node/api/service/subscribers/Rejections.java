@@ -1,7 +1,5 @@
 package dev.sorcha.peer.node.api.service.subscribers;
 
-import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.Backend;
@@ -17,9 +15,7 @@ import dev.sorcha.peer.node.store.engine.RejectionStore;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
-import java.util.stream.IntStream;
 
 /**
  * Keeps what subscribers could not handle, until an operator retries or discards it. A rejection
@@ -28,7 +24,6 @@ import java.util.stream.IntStream;
 public final class Rejections {
 
   private static final int PAGE_ROWS = 200;
-  private static final int CHUNKS_AT_ONCE = Frame.MAX_WHOLE / Chunk.SIZE;
 
   private final Backend backend;
   private final RejectionStore store;
@@ -38,8 +33,7 @@ public final class Rejections {
   private final MessageReader messages;
   private final BiConsumer<String, String> actions;
 
-  /** Copies take turns, which limits their memory to 1 MiB each. */
-  private final Semaphore copying = new Semaphore(4);
+  private final RejectionWriter writer;
 
   public Rejections(
       Backend backend,
@@ -51,6 +45,7 @@ public final class Rejections {
     this.backend = backend;
     this.store = backend.store().rejections();
     this.reader = reader;
+    this.writer = new RejectionWriter(backend, reader);
     this.stored = stored;
     this.live = live;
     this.messages = messages;
@@ -81,11 +76,24 @@ public final class Rejections {
         countsExcess ? Rejection.Cause.SET_ASIDE_OR_COUNTED : Rejection.Cause.SET_ASIDE);
   }
 
+  /**
+   * Counts a message that has expired after it was sent. If it is a retry, it stays rejected
+   * instead, because its acknowledgement would delete the copy.
+   *
+   * @throws ApiException with NO_SUCH_SUBSCRIBER
+   */
+  public void countExpired(String name, long position) {
+    stored.require(name);
+    if (!live.retriesOf(name).keepExpired(position)) {
+      backend.await(Backend.write(backend.store().subscribers().countExpired(name, 1)));
+    }
+  }
+
   boolean add(String name, Delivered row, String reason, Rejection.Cause cause) {
     if (row.message().isPresent()) {
       stored.awaitSaved(row.sequence());
     }
-    boolean isKept = keep(RejectedItems.rejectionOf(name, row, reason), cause);
+    boolean isKept = writer.keep(RejectedItems.rejectionOf(name, row, reason), cause);
     if (!isKept && cause != Rejection.Cause.SET_ASIDE_OR_COUNTED) {
       throw new ApiException(
           ErrorCode.TOO_MANY_REJECTIONS,
@@ -102,7 +110,7 @@ public final class Rejections {
         .map(item -> RejectedItems.rejectionOf(name, Delivered.of(item, Optional.empty()), reason))
         .ifPresent(rejection -> {
           Rejection.Cause cause = causeOf(rejection, gaveUp);
-          if (!keep(rejection, cause) && cause != Rejection.Cause.DELIBERATE) {
+          if (!writer.keep(rejection, cause) && cause != Rejection.Cause.DELIBERATE) {
             store.countUnkept();
           }
         });
@@ -134,34 +142,6 @@ public final class Rejections {
                 : reader.list(before, position, 1).stream()
                     .filter(row -> row.sequence() == position)
                     .findFirst());
-  }
-
-  /** An item whose bytes are gone is kept without them, so that it is on record. */
-  private boolean keep(Rejection rejection, Rejection.Cause cause) {
-    TxId id = rejection.item().id();
-    copying.acquireUninterruptibly();
-    try {
-      Optional<DeliveryReader.Parts> body =
-          Backend.read(() -> store.copySize(id)) > 0 ? Optional.empty() : reader.storedParts(id);
-      List<byte[]> first = body.map(parts -> chunksFrom(parts, 0)).orElse(List.of());
-      if (!backend.await(Backend.write(store.add(rejection, first, cause)))) {
-        return false;
-      }
-      int count = body.map(DeliveryReader.Parts::count).orElse(0);
-      for (int next = CHUNKS_AT_ONCE; next < count; next += CHUNKS_AT_ONCE) {
-        backend.await(
-            Backend.write(store.addChunks(id, next, chunksFrom(body.orElseThrow(), next))));
-      }
-      return true;
-    } finally {
-      copying.release();
-    }
-  }
-
-  private static List<byte[]> chunksFrom(DeliveryReader.Parts body, int first) {
-    return IntStream.range(first, Math.min(body.count(), first + CHUNKS_AT_ONCE))
-        .mapToObj(body.part())
-        .toList();
   }
 
   /** Returns some rejections after a position; none at the end. */

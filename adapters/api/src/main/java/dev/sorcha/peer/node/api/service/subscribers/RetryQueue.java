@@ -4,7 +4,10 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.Backend;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.Gate;
+import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.api.service.reading.RejectedItems;
+import dev.sorcha.peer.node.api.service.reading.RowSource;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -12,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -129,15 +131,25 @@ final class RetryQueue {
    * Returns a stream that has the retries between its own rows.
    *
    * @param ackTimeout the time after which another stream may get an unacknowledged item
-   * @param isSelected whether the subscriber may get a retry; others stay rejected
-   * @param marker adds to each row what is known about it for this subscriber
    */
-  Feed mixedInto(
-      Feed rows,
-      Duration ackTimeout,
-      Predicate<Delivered> isSelected,
-      UnaryOperator<Delivered> marker) {
-    return new MixedFeed(rows, ackTimeout, isSelected, marker);
+  Feed mixedInto(Feed rows, Duration ackTimeout, LiveSubscribers.Opening opening) {
+    return new MixedFeed(opening.gated().apply(rows), ackTimeout, opening);
+  }
+
+  /** Leaves the item rejected if it is at this position, and returns whether it is. */
+  boolean keepExpired(long position) {
+    Optional<Rejection> retried = outstandingOf(List.of(position));
+    retried.ifPresent(it ->
+        keepRejected(RejectedItems.rowOf(it), "it cannot be retried, because it has expired"));
+    return retried.isPresent();
+  }
+
+  private void keepRejected(Delivered row, String reason) {
+    Rejection kept = RejectedItems.rejectionOf(name, row, reason);
+    backend.await(
+        Backend.write(
+            backend.store().rejections().add(kept, List.of(), Rejection.Cause.SET_ASIDE)));
+    forget(List.of(row.sequence()));
   }
 
   private Optional<Delivered> take(Feed stream, Duration ackTimeout) {
@@ -189,18 +201,16 @@ final class RetryQueue {
   private final class MixedFeed implements Feed {
     private final Feed rows;
     private final Duration ackTimeout;
-    private final Predicate<Delivered> isSelected;
+    private final RowSource source;
+    private final Gate gate;
     private final UnaryOperator<Delivered> marker;
 
-    MixedFeed(
-        Feed rows,
-        Duration ackTimeout,
-        Predicate<Delivered> isSelected,
-        UnaryOperator<Delivered> marker) {
+    MixedFeed(Feed rows, Duration ackTimeout, LiveSubscribers.Opening opening) {
       this.rows = rows;
       this.ackTimeout = ackTimeout;
-      this.isSelected = isSelected;
-      this.marker = marker;
+      this.source = opening.source();
+      this.gate = opening.gate();
+      this.marker = opening.mark();
     }
 
     @Override
@@ -210,7 +220,7 @@ final class RetryQueue {
         Optional<Delivered> retry = take(this, ackTimeout);
         if (retry.isPresent()) {
           rows.requireOpen();
-          if (isSelected.test(retry.get())) {
+          if (source.selects(retry.get())) {
             return List.of(marker.apply(retry.get()));
           }
           keepRejected(
@@ -243,6 +253,18 @@ final class RetryQueue {
     }
 
     @Override
+    public Optional<OpenedMessage> admit(OpenedMessage message) {
+      if (!message.row().isRetry()) {
+        return rows.admit(message);
+      }
+      if (gate.reasonToWithhold(message, true).isPresent()) {
+        keepExpired(message.row().sequence());
+        return Optional.empty();
+      }
+      return Feed.super.admit(message);
+    }
+
+    @Override
     public int deliveries(Delivered row) {
       return row.isRetry() ? 0 : rows.deliveries(row);
     }
@@ -255,14 +277,6 @@ final class RetryQueue {
         return;
       }
       keepRejected(row, "it cannot be retried, because its bytes are gone");
-    }
-
-    private void keepRejected(Delivered row, String reason) {
-      Rejection kept = RejectedItems.rejectionOf(name, row, reason);
-      backend.await(
-          Backend.write(
-              backend.store().rejections().add(kept, List.of(), Rejection.Cause.SET_ASIDE)));
-      forget(List.of(row.sequence()));
     }
 
     @Override

@@ -7,19 +7,24 @@ import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.DeliveryFeed;
 import dev.sorcha.peer.node.api.service.reading.Feed;
 import dev.sorcha.peer.node.api.service.reading.SharingTerms;
+import dev.sorcha.peer.node.api.service.reading.Withheld;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.Subscriber;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /**
  * The rows of a named subscriber that several workers share. Each row goes to one worker, which
@@ -50,8 +55,12 @@ public final class SharedSubscription {
    */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+  /** How often a withheld row reports its gap to workers that never confirm it. */
+  private static final int MAX_GAP_REPORTS = 3;
+
   private final Backend backend;
   private final String name;
+  private final LongConsumer awaitSaved;
 
   /** Used by one worker at a time, see {@link #reading}. */
   private final CursorFeed rows;
@@ -83,6 +92,12 @@ public final class SharedSubscription {
   private long readThrough;
   private int workers;
 
+  /** The end of the gap that a worker has confirmed last. */
+  private long confirmedGap = -1;
+
+  /** Expired messages that were passed, and are not counted on disk yet. */
+  private long unsavedExpired;
+
   /** Whether a worker reads from the store, without the lock. */
   private boolean reading;
 
@@ -100,6 +115,9 @@ public final class SharedSubscription {
     private Optional<Worker> worker = Optional.empty();
     private int deliveries;
 
+    /** Present if it was withheld, and waits for the confirmation of its gap. */
+    private Optional<Withheld> unconfirmed = Optional.empty();
+
     /** When the row returns to the queue, unless it is there already. */
     private long expiry;
 
@@ -110,8 +128,11 @@ public final class SharedSubscription {
 
   /**
    * @param rows begin after the subscriber's cursor
+   * @param awaitSaved waits until a sequence may be stored
    */
-  SharedSubscription(Backend backend, Subscriber subscriber, CursorFeed rows) {
+  SharedSubscription(
+      Backend backend, Subscriber subscriber, CursorFeed rows, LongConsumer awaitSaved) {
+    this.awaitSaved = awaitSaved;
     this.backend = backend;
     this.name = subscriber.name();
     this.rows = rows;
@@ -142,6 +163,41 @@ public final class SharedSubscription {
    * @return the cursor after the fsync; empty if this call had nothing to save
    */
   public OptionalLong acknowledge(List<Long> sequences) {
+    return remove(sequences, Set.of());
+  }
+
+  /** Removes the withheld rows that have waited for the confirmation of this gap. */
+  void confirmGap(long through) {
+    List<Withheld> confirmed;
+    lock.lock();
+    try {
+      confirmedGap = through;
+      confirmed =
+          open.values().stream()
+              .flatMap(row -> row.unconfirmed.stream())
+              .filter(row -> row.gap().orElseThrow().through() <= through)
+              .toList();
+    } finally {
+      lock.unlock();
+    }
+    pass(confirmed);
+  }
+
+  private void pass(List<Withheld> withheld) {
+    if (!withheld.isEmpty()) {
+      List<Long> sequences = withheld.stream().map(Withheld::sequence).toList();
+      awaitSaved.accept(Collections.max(sequences));
+      var _ =
+          remove(
+              sequences,
+              withheld.stream()
+                  .filter(Withheld::isExpired)
+                  .map(Withheld::sequence)
+                  .collect(Collectors.toSet()));
+    }
+  }
+
+  private OptionalLong remove(List<Long> sequences, Set<Long> expired) {
     long awaited;
     lock.lock();
     try {
@@ -151,6 +207,7 @@ public final class SharedSubscription {
           ready.remove(row);
           unassign(row);
           acknowledgements++;
+          unsavedExpired += expired.contains(sequence) ? 1 : 0;
           newestAcknowledged = Math.max(newestAcknowledged, sequence);
         }
       }
@@ -215,12 +272,15 @@ public final class SharedSubscription {
   private OptionalLong save() {
     long covered;
     CompletableFuture<OptionalLong> written;
+    long expired;
     lock.lock();
     try {
       if (isAbandoned) {
         return OptionalLong.empty();
       }
       covered = acknowledgements;
+      expired = unsavedExpired;
+      unsavedExpired = 0;
       List<Long> except = new ArrayList<>(open.headMap(newestAcknowledged).keySet());
       earlier.except().stream().filter(unread -> unread > readThrough).forEach(except::add);
       written =
@@ -234,6 +294,9 @@ public final class SharedSubscription {
     }
     OptionalLong cursor = backend.await(written);
     savedAcknowledgements = covered;
+    if (expired > 0) {
+      backend.await(Backend.write(backend.store().subscribers().countExpired(name, expired)));
+    }
     return cursor;
   }
 
@@ -395,6 +458,9 @@ public final class SharedSubscription {
     /** Rows that it has and has not acknowledged; under the lock. */
     private int inFlight;
 
+    /** The withheld rows of its last batch. */
+    private final List<Withheld> passable = new ArrayList<>();
+
     Worker(SharingTerms terms) {
       this.terms = terms;
     }
@@ -477,6 +543,34 @@ public final class SharedSubscription {
       } finally {
         lock.unlock();
       }
+    }
+
+    /** A row with a gap stays open without taking a slot, and returns when its time is over. */
+    @Override
+    public void withhold(Withheld withheld) {
+      lock.lock();
+      try {
+        requireLive();
+        Row row = open.get(withheld.sequence());
+        if (row == null) {
+          return;
+        }
+        if (withheld.gap().filter(it -> it.through() != confirmedGap).isEmpty()
+            || row.deliveries > MAX_GAP_REPORTS) {
+          passable.add(withheld);
+        } else {
+          unassign(row);
+          row.unconfirmed = Optional.of(withheld);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    @Override
+    public void passWithheld() {
+      pass(passable);
+      passable.clear();
     }
 
     @Override

@@ -207,6 +207,7 @@ public final class StoredSubscribers {
     backlogs.get().forEach(it -> progress.put(it.subscriber(), it));
     Map<String, Integer> rejected = Backend.read(() -> store.rejections().counts(false));
     Map<String, Integer> retrying = Backend.read(() -> store.rejections().counts(true));
+    Map<String, Long> expired = Backend.read(store.subscribers()::expiredCounts);
     Map<String, Long> counted = new TreeMap<>();
     Backend.read(store.rejections()::counted)
         .forEach(it -> counted.merge(it.subscriber(), it.count(), Long::sum));
@@ -221,6 +222,7 @@ public final class StoredSubscribers {
                 rejected.getOrDefault(row.name(), 0),
                 retrying.getOrDefault(row.name(), 0),
                 counted.getOrDefault(row.name(), 0L),
+                expired.getOrDefault(row.name(), 0L),
                 pendingGap(row)))
         .toList();
   }

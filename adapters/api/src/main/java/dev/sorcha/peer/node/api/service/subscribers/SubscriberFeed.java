@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.api.service.ApiException;
 import dev.sorcha.peer.node.api.service.reading.CursorFeed;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.Withheld;
 import dev.sorcha.peer.node.facts.Gap;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,6 +33,7 @@ final class SubscriberFeed implements Feed {
   private final String name;
   private final CursorFeed rows;
   private final int window;
+  private final Runnable passWithheld;
 
   /** Sequences, ascending; under the lock. */
   private final Deque<Long> unacknowledged = new ArrayDeque<>();
@@ -39,7 +41,15 @@ final class SubscriberFeed implements Feed {
   /** Reason of the end; under the lock. */
   private Optional<ApiException> end = Optional.empty();
 
-  SubscriberFeed(LiveSubscribers subscribers, String name, CursorFeed rows, int window) {
+  private boolean hasWithheld;
+
+  SubscriberFeed(
+      LiveSubscribers subscribers,
+      String name,
+      CursorFeed rows,
+      int window,
+      Runnable passWithheld) {
+    this.passWithheld = passWithheld;
     this.window = window;
     this.subscribers = subscribers;
     this.name = name;
@@ -78,6 +88,20 @@ final class SubscriberFeed implements Feed {
   public boolean sending(Delivered row) {
     subscribers.sending(this, row.sequence());
     return true;
+  }
+
+  @Override
+  public void withhold(Withheld row) {
+    subscribers.withholding(this, row);
+    hasWithheld = true;
+  }
+
+  @Override
+  public void passWithheld() {
+    if (hasWithheld) {
+      hasWithheld = false;
+      passWithheld.run();
+    }
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param rejected the number of its rejections that wait for an operator
  * @param retrying the number of those that are being retried
  * @param rejectedWithoutCopy the number of further rejections, which were only counted
+ * @param expired the number of messages that had expired before it could handle them
  * @param pendingGap where the node may lack messages after its cursor
  */
 public record SubscriberView(
@@ -23,6 +24,7 @@ public record SubscriberView(
     int rejected,
     int retrying,
     long rejectedWithoutCopy,
+    long expired,
     Optional<Gap> pendingGap) {
   /**
    * The streams of a subscriber.

@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.api.service.reading.CursorFeed;
 import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.LogRows;
 import dev.sorcha.peer.node.api.service.reading.MessageQuery;
 import dev.sorcha.peer.node.api.service.reading.MessageReader;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Opens the streams of named subscribers, and creates a subscriber with its first stream.
@@ -29,10 +32,15 @@ import java.util.function.Function;
  */
 public final class Subscriptions {
 
+  /** How many losses in a row a stream passes while it opens. */
+  private static final int MAX_RESUMPTIONS = 8;
+
   private final Backend backend;
   private final RowSource log;
   private final StoredSubscribers stored;
   private final LiveSubscribers live;
+  private final Acknowledgements acknowledgements;
+  private final SubscriberGate.Context gates;
 
   public Subscriptions(
       Backend backend, DeliveryReader reader, StoredSubscribers stored, LiveSubscribers live) {
@@ -40,6 +48,8 @@ public final class Subscriptions {
     this.log = new LogRows(reader);
     this.stored = stored;
     this.live = live;
+    this.acknowledgements = new Acknowledgements(backend, stored, live);
+    this.gates = new SubscriberGate.Context(stored, live, new RejectionWriter(backend, reader));
   }
 
   /**
@@ -51,12 +61,19 @@ public final class Subscriptions {
    *     CURSOR_TOO_OLD
    */
   public Feed begin(ShareOwner caller, String name, OptionalLong after) {
-    return begin(caller, log, name, after, MessageQuery.MIN_WINDOW);
+    return begin(caller, log, name, after, MessageQuery.MIN_WINDOW, Gate.DEFAULT);
   }
 
   private Feed begin(
-      ShareOwner caller, RowSource source, String name, OptionalLong after, int window) {
-    return attach(caller, source, name, after, opening -> live.attachExclusive(opening, window));
+      ShareOwner caller, RowSource source, String name, OptionalLong after, int window, Gate gate) {
+    return attach(
+        caller,
+        source,
+        name,
+        after,
+        gate,
+        opening ->
+            live.attachExclusive(opening, window, () -> acknowledgements.passWithheld(name)));
   }
 
   /**
@@ -67,12 +84,43 @@ public final class Subscriptions {
    * @throws ApiException as {@link #begin}
    */
   public Feed join(ShareOwner caller, String name, OptionalLong after, SharingTerms terms) {
-    return join(caller, log, name, after, terms);
+    return join(caller, log, name, after, terms, Gate.DEFAULT);
   }
 
   private Feed join(
-      ShareOwner caller, RowSource source, String name, OptionalLong after, SharingTerms terms) {
-    return attach(caller, source, name, after, opening -> live.attachShared(opening, terms));
+      ShareOwner caller,
+      RowSource source,
+      String name,
+      OptionalLong after,
+      SharingTerms terms,
+      Gate gate) {
+    LongConsumer awaitSaved = source.topics().isEmpty() ? _ -> {} : stored::awaitSaved;
+    return attach(
+        caller,
+        source,
+        name,
+        after,
+        gate,
+        opening -> live.attachShared(opening, terms, awaitSaved));
+  }
+
+  /**
+   * Opens a stream of a subscriber, and resumes that if it is suspended and the reader accepts the
+   * loss. The first row then reports the gap.
+   */
+  public Feed resumingIf(boolean acceptsLoss, String name, Supplier<Feed> opening) {
+    for (int resumptions = 0; ; resumptions++) {
+      try {
+        return opening.get();
+      } catch (ApiException refused) {
+        if (!acceptsLoss
+            || refused.code() != ErrorCode.SUBSCRIBER_SUSPENDED
+            || resumptions == MAX_RESUMPTIONS) {
+          throw refused;
+        }
+        stored.resume(name);
+      }
+    }
   }
 
   /**
@@ -84,14 +132,18 @@ public final class Subscriptions {
     reader.requireKnownSigners(query.selection());
     MessageRows rows = reader.rows(query.selection());
     if (query.subscriber().isEmpty() && query.sharing().isEmpty()) {
-      return reader.open(rows, query.start());
+      return reader.open(rows, query.start(), query.gate());
     }
     OptionalLong start = OptionalLong.of(rows.cursorOf(query.start()));
     String name = query.subscriber().orElse("");
     Feed feed =
-        query.sharing().isPresent()
-            ? join(caller, rows, name, start, query.sharing().get())
-            : begin(caller, rows, name, start, query.window());
+        resumingIf(
+            query.gate().accepts(Gate.Accept.LOSS),
+            name,
+            () ->
+                query.sharing().isPresent()
+                    ? join(caller, rows, name, start, query.sharing().get(), query.gate())
+                    : begin(caller, rows, name, start, query.window(), query.gate()));
     return new MessageReader.Reading(feed, OptionalLong.empty());
   }
 
@@ -100,6 +152,7 @@ public final class Subscriptions {
       RowSource source,
       String name,
       OptionalLong after,
+      Gate gate,
       Function<LiveSubscribers.Opening, Optional<Feed>> attachment) {
     while (true) {
       long restarts = live.restarts();
@@ -107,7 +160,14 @@ public final class Subscriptions {
       CursorFeed rows = stored.rowsOf(source, kept);
       Optional<Feed> feed =
           attachment.apply(
-              new LiveSubscribers.Opening(restarts, kept, source, rows, row -> marked(kept, row)));
+              new LiveSubscribers.Opening(
+                  restarts,
+                  kept,
+                  source,
+                  rows,
+                  row -> marked(kept, row),
+                  gate,
+                  own -> kept.readsTopics() ? new SubscriberGate(own, name, gate, gates) : own));
       if (feed.isPresent()) {
         return feed.get();
       }
