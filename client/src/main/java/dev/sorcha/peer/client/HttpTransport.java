@@ -180,11 +180,11 @@ final class HttpTransport implements Transport {
       return new PageSource(api, query.after(), query.afterHash());
     }
     route += "subscriber=" + query.subscriber().get();
-    if (query.after() >= 0) {
-      route += "&after=" + query.after();
-    }
     if (query.since().isPresent()) {
       route += "&since=" + Math.max(0, query.since().get().toEpochMilli());
+    } else {
+      // Without it, an older node would create the subscriber at its newest item.
+      route += "&after=" + (query.after() == Query.NEWEST ? "newest" : Math.max(0, query.after()));
     }
     if (query.terms().countsExcess() && !query.topics().isEmpty()) {
       route += "&countExcess=true";

@@ -99,8 +99,8 @@ public final class NamedSubscriber {
   }
 
   /**
-   * Sets where a new name starts, by default after the node's newest transaction. A name that the
-   * node knows continues at its own cursor.
+   * Sets where a new name starts, by default at the oldest transaction. A name that the node knows
+   * continues at its own cursor.
    *
    * @param cursor 0 for the oldest transaction that the node has. If earlier ones were pruned, the
    *     first delivery has a {@linkplain Delivery#gap gap}
@@ -109,6 +109,18 @@ public final class NamedSubscriber {
     return new NamedSubscriber(
         client,
         query.startingAfter(PeerClient.requireCursor(cursor), ""),
+        policy,
+        gapListener,
+        errorListener,
+        skipsEnvelopes,
+        isAcceptChosen);
+  }
+
+  /** Lets a new name start with the next item, and pass over those that the node has. */
+  public NamedSubscriber startAtNewest() {
+    return new NamedSubscriber(
+        client,
+        query.startingAfter(Transport.Query.NEWEST, ""),
         policy,
         gapListener,
         errorListener,
@@ -295,8 +307,8 @@ public final class NamedSubscriber {
   }
 
   /**
-   * Returns the deliveries after the last acknowledged one; for a new name, those after the node's
-   * newest. Unless both are shared, a second reader of the same name ends the first one with {@link
+   * Returns the deliveries after the last acknowledged one; for a new name, all that the node has.
+   * Unless both are shared, a second reader of the same name ends the first one with {@link
    * PeerException.SubscriberTaken}. A suspended subscriber waits until an operator resumes it,
    * unless it {@linkplain #accepting accepts} the loss. That needs a token that may resume it. The
    * bytes of some deliveries may be missing then, and the next delivery has the {@linkplain

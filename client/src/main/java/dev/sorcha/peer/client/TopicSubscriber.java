@@ -63,7 +63,12 @@ public final class TopicSubscriber {
     return new TopicSubscriber(named.window(messages), handlers);
   }
 
-  /** Sets where a new name starts: 0 for the oldest message. By default it starts with the next. */
+  /** Lets a new name start with the next message, and pass over those that the node has. */
+  public TopicSubscriber startAtNewest() {
+    return new TopicSubscriber(named.startAtNewest(), handlers);
+  }
+
+  /** Sets where a new name starts. By default, and with 0, it starts at the oldest message. */
   public TopicSubscriber startAfter(long position) {
     return new TopicSubscriber(named.startAfter(position), handlers);
   }

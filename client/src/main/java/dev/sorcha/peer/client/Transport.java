@@ -228,7 +228,8 @@ public interface Transport {
    * Selects the deliveries of a stream.
    *
    * @param subscriber the name under which the node keeps the cursor; empty if the reader keeps it
-   * @param after the reader's cursor, or that of a new subscriber; -1 for the newest transaction
+   * @param after the reader's cursor, or that of a new subscriber; -1 if none was chosen, or {@link
+   *     #NEWEST}
    * @param afterHash the hash at the reader's own cursor; may be empty
    * @param prefetch the limit of unacknowledged deliveries of a shared stream; 0 if not shared
    * @param ackTimeout the time after which the node reassigns a delivery of a shared stream
@@ -249,6 +250,9 @@ public interface Transport {
       Optional<Instant> since,
       int window,
       Terms terms) {
+
+    /** The value of {@code after} for a start with the next item. */
+    public static final long NEWEST = -2;
 
     static final int DEFAULT_WINDOW = 256;
 

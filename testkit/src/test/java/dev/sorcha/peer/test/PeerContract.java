@@ -102,7 +102,7 @@ abstract class PeerContract {
   @BeforeEach
   void connectToTheFirstNode() throws IOException {
     peer = connect(network.node(0));
-    subscriber = peer.subscriber(name);
+    subscriber = peer.subscriber(name).startAtNewest();
   }
 
   @AfterEach
@@ -381,7 +381,10 @@ abstract class PeerContract {
     List<String> shared = new CopyOnWriteArrayList<>();
     try (Consumer _ = subscriber.consume(this::record);
         Consumer _ =
-            peer.subscriber(name + "-shared").shared().consume(it -> shared.add(text(it)))) {
+            peer.subscriber(name + "-shared")
+                .startAtNewest()
+                .shared()
+                .consume(it -> shared.add(text(it)))) {
       submit("before");
       network.restart(0);
       submit("between");

@@ -84,9 +84,9 @@ final class LocalSource implements Transport.Source {
     if (query.since().isPresent()) {
       return new StartPoint.Since(query.since().get().toEpochMilli());
     }
-    return query.after() < 0
+    return query.after() == Transport.Query.NEWEST
         ? new StartPoint.Newest()
-        : new StartPoint.After(query.after(), query.afterHash());
+        : new StartPoint.After(Math.max(0, query.after()), query.afterHash());
   }
 
   @Override

@@ -13,6 +13,17 @@ public final class StartOptions {
 
   private StartOptions() {}
 
+  /** Checks {@code --newest} too, and returns the query parameter for a start without a place. */
+  public static String parameter(boolean isNamed, boolean isNewest, @Nullable Object... others) {
+    if (isNewest && Stream.of(others).anyMatch(Objects::nonNull)) {
+      throw new UsageException("--newest: given with another start (expected: at most one)");
+    }
+    if (!isNamed) {
+      return "";
+    }
+    return isNewest ? "&after=newest" : "&after=0";
+  }
+
   /** Parses the values of {@code --accept}. */
   public static Gate gate(List<String> accepted) {
     try {

@@ -63,7 +63,9 @@ public final class SubscribeCommand extends NodeCommand {
   @Option(
       names = "--after",
       paramLabel = "N",
-      description = "Start after this position; 0: everything (default: only new ones).")
+      description =
+          "Start after this position; 0: everything (default: only new ones, but everything"
+              + " for a new subscriber).")
   private @Nullable Long after;
 
   @Option(
@@ -78,6 +80,11 @@ public final class SubscribeCommand extends NodeCommand {
       paramLabel = "N",
       description = "Start with the newest N messages, at most 1000.")
   private @Nullable Long last;
+
+  @Option(
+      names = "--newest",
+      description = "Start a new subscriber with the next message, instead of the oldest.")
+  private boolean newest;
 
   @Option(
       names = "--subscriber",
@@ -134,7 +141,9 @@ public final class SubscribeCommand extends NodeCommand {
       return new DeliveryPrinter<>(
               console(),
               node(),
-              new Selection(selectionQuery()),
+              new Selection(
+                  selectionQuery(),
+                  StartOptions.parameter(subscriber != null, newest, after, since, last)),
               subscriber,
               after,
               count,
@@ -163,8 +172,10 @@ public final class SubscribeCommand extends NodeCommand {
   private final class Selection implements DeliveryPrinter.Source<Document<TopicJson.Message>> {
 
     private final String query;
+    private final String usualStart;
 
-    Selection(String query) {
+    Selection(String query, String usualStart) {
+      this.usualStart = usualStart;
       this.query = query;
     }
 
@@ -183,7 +194,7 @@ public final class SubscribeCommand extends NodeCommand {
       if (since != null) {
         return new Start.ChosenByNode("&since=" + since.millis(new TopicClient(client).now()));
       }
-      return new Start.ChosenByNode(last != null ? "&last=" + last : "");
+      return new Start.ChosenByNode(last != null ? "&last=" + last : usualStart);
     }
 
     @Override

@@ -71,7 +71,9 @@ public final class WatchCommand extends NodeCommand {
   @Option(
       names = "--after",
       paramLabel = "N",
-      description = "Start after this sequence; 0: everything (default: only new ones).")
+      description =
+          "Start after this sequence; 0: everything (default: only new ones, but everything"
+              + " for a new subscriber).")
   private @Nullable Long after;
 
   @Option(
@@ -86,6 +88,11 @@ public final class WatchCommand extends NodeCommand {
       paramLabel = "N",
       description = "Start with the newest N transactions, at most 1000.")
   private @Nullable Long last;
+
+  @Option(
+      names = "--newest",
+      description = "Start a new subscriber with the next transaction, instead of the oldest.")
+  private boolean newest;
 
   @Option(
       names = "--subscriber",
@@ -146,6 +153,7 @@ public final class WatchCommand extends NodeCommand {
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     StartOptions.check(after, since, last);
+    String usualStart = StartOptions.parameter(subscriber != null, newest, after, since, last);
     UsageException.requireAtLeast("--count", count, 1);
     if (lines && !raw) {
       throw new UsageException("--lines: only with --raw");
@@ -157,7 +165,7 @@ public final class WatchCommand extends NodeCommand {
       return new DeliveryPrinter<>(
               console(),
               node(),
-              new Transactions(),
+              new Transactions(usualStart),
               subscriber,
               after,
               count,
@@ -167,6 +175,12 @@ public final class WatchCommand extends NodeCommand {
   }
 
   private final class Transactions implements DeliveryPrinter.Source<DeliveryJson.Row> {
+
+    private final String usualStart;
+
+    Transactions(String usualStart) {
+      this.usualStart = usualStart;
+    }
 
     @Override
     public String eventType() {
@@ -186,7 +200,7 @@ public final class WatchCommand extends NodeCommand {
         return new Start.ChosenByNode(
             since != null ? "&since=" + since.millis(now) : "&last=" + last);
       }
-      return new Start.ChosenByNode("");
+      return new Start.ChosenByNode(usualStart);
     }
 
     @Override

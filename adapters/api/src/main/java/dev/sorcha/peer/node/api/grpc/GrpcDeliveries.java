@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Streams deliveries after a cursor over gRPC. */
 final class GrpcDeliveries {
@@ -132,21 +133,23 @@ final class GrpcDeliveries {
           ErrorCode.BAD_CURSOR,
           "after: " + request.getAfter() + " (expected: a whole number from 0)");
     }
-    if (request.hasAfter() && request.hasSince()) {
-      throw new ApiException(ErrorCode.BAD_PARAMETER, "after, since (expected: only one)");
+    if (Stream.of(request.hasAfter(), request.hasSince(), request.getNewest())
+            .filter(it -> it)
+            .count()
+        > 1) {
+      throw new ApiException(ErrorCode.BAD_PARAMETER, "after, since, newest (expected: only one)");
     }
-    long cursor =
-        request.hasSince()
-            ? reader.cursorOf(new StartPoint.Since(request.getSince()))
-            : request.getAfter();
+    long cursor = request.getNewest() ? reader.lastSequence() : request.getAfter();
+    if (request.hasSince()) {
+      cursor = reader.cursorOf(new StartPoint.Since(request.getSince()));
+    }
     if (request.getSubscriber().isEmpty() && !request.hasShared()) {
       return request.hasSince()
           ? reader.feedOfStored(cursor)
           : reader.feed(cursor, request.getAfterHash());
     }
     grant.requireUse(subscribers, request.getSubscriber());
-    OptionalLong after =
-        request.hasAfter() || request.hasSince() ? OptionalLong.of(cursor) : OptionalLong.empty();
+    OptionalLong after = OptionalLong.of(cursor);
     boolean acceptsLoss =
         Gate.parse(request.getAcceptList(), false).accepts(Gate.Accept.LOSS)
             && grant.mayResumeTransactions();

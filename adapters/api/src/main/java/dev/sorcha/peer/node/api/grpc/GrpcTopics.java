@@ -183,12 +183,14 @@ final class GrpcTopics {
   }
 
   private static MessageQuery queryOf(SubscribeMessagesRequest request) {
+    StartPoint usual = StartPoint.usual(!request.getSubscriber().isEmpty());
     return new MessageQuery(
         MessageQuery.select(String.join(",", request.getTopicsList()), request.getStrangers()),
         switch (request.getStartCase()) {
           case AFTER -> new StartPoint.After(request.getAfter(), request.getAfterId());
           case SINCE -> new StartPoint.Since(request.getSince());
-          case START_NOT_SET -> new StartPoint.Newest();
+          case NEWEST -> request.getNewest() ? new StartPoint.Newest() : usual;
+          case START_NOT_SET -> usual;
         },
         Optional.of(request.getSubscriber()).filter(name -> !name.isEmpty()),
         request.hasShared()

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -175,18 +176,19 @@ final class BatchRoutes {
   }
 
   private Feed feed(Context ctx) {
-    String after = ctx.queryParam("after");
+    String after = Objects.requireNonNullElse(ctx.queryParam("after"), "0");
     String name = ctx.queryParam("subscriber");
-    long cursor = after == null ? 0 : HttpDeliveries.cursor("after", after);
+    long cursor =
+        StartParameters.NEWEST.equals(after)
+            ? reader.lastSequence()
+            : HttpDeliveries.cursor("after", after);
     if (name != null) {
       return subscriptions.resumingIf(
           StartParameters.acceptsLoss(ctx),
           name,
           () ->
               subscriptions.begin(
-                  ApiAuthorizer.callerOf(ctx).shareOwner(),
-                  name,
-                  after == null ? OptionalLong.empty() : OptionalLong.of(cursor)));
+                  ApiAuthorizer.callerOf(ctx).shareOwner(), name, OptionalLong.of(cursor)));
     }
     Feed feed =
         Parameter.flag(ctx, "skipPruned") ? reader.feedOfStored(cursor) : reader.feed(cursor);

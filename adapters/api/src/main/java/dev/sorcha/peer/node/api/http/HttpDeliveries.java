@@ -95,7 +95,7 @@ final class HttpDeliveries {
   private static StartPoint start(Context ctx) {
     String lastEvent = isNamed(ctx) ? null : ctx.header("Last-Event-ID");
     return lastEvent == null
-        ? StartParameters.parse(ctx, "afterHash").orElse(new StartPoint.Newest())
+        ? StartParameters.parse(ctx, "afterHash").orElse(StartPoint.usual(isNamed(ctx)))
         : new StartPoint.After(cursor("Last-Event-ID", lastEvent), "");
   }
 

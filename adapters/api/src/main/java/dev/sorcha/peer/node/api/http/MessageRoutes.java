@@ -219,7 +219,8 @@ final class MessageRoutes {
     Optional<String> subscriber = Optional.ofNullable(ctx.queryParam("subscriber"));
     subscriber.ifPresent(name -> ApiAuthorizer.callerOf(ctx).requireRead(subscribers, name));
     MessageQuery query =
-        query(ctx, selection(ctx, subscriber), subscriber, new StartPoint.Newest());
+        query(
+            ctx, selection(ctx, subscriber), subscriber, StartPoint.usual(subscriber.isPresent()));
     boolean wantsGaps = Parameter.flag(ctx, "gaps");
     MessageEvents.Form form = MessageEvents.Form.of(ctx);
     String type = form.isRaw() ? HttpListener.BYTES_TYPE : HttpListener.EVENTS_TYPE;

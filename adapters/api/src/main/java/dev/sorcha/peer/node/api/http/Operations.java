@@ -111,6 +111,9 @@ final class Operations {
   private static final Query AFTER =
       number("after", 0, Long.MAX_VALUE, "Cursor: the sequence of the last known entry");
 
+  private static final Query START =
+      Query.after("Cursor: the sequence of the last known transaction, or 0 for the oldest");
+
   private static final Query AFTER_HASH =
       text("afterHash", "Hash of the transaction at the cursor; another one there refuses it");
 
@@ -238,7 +241,7 @@ final class Operations {
                 "Read deliveries with their bytes",
                 on -> on.batches::read)
             .with(
-                AFTER,
+                START,
                 AFTER_HASH,
                 oneOf(
                     "skipPruned",
@@ -269,7 +272,7 @@ final class Operations {
                 "Stream deliveries",
                 on -> on.deliveries::open)
             .with(
-                AFTER,
+                START,
                 AFTER_HASH,
                 SINCE,
                 LAST,

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /** Parses the query parameters that say where a reader begins, and what it accepts. */
 final class StartParameters {
 
+  /** The value of {@code after} for a start with the next item. */
+  static final String NEWEST = "newest";
+
   private StartParameters() {}
 
   /**
@@ -34,6 +37,9 @@ final class StartParameters {
     String after = ctx.queryParam("after");
     String since = ctx.queryParam("since");
     int last = Parameter.number(ctx, "last", 0, 1, StartPoint.Last.MAX);
+    if (NEWEST.equals(after)) {
+      return Optional.of(new StartPoint.Newest());
+    }
     if (after != null) {
       String id = Objects.requireNonNullElse(ctx.queryParam(idName), "");
       return Optional.of(new StartPoint.After(HttpDeliveries.cursor("after", after), id));

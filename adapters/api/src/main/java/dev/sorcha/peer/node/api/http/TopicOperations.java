@@ -56,8 +56,7 @@ final class TopicOperations {
           text(
               "accept",
               "Some of expired, late, retired and loss, separated by commas; by default none"),
-          number(
-              "after", 0, Long.MAX_VALUE, "Cursor: the last known position, or 0 for the oldest"),
+          Query.after("Cursor: the position of the last known message, or 0 for the oldest"),
           text(
               "afterId",
               "Full or short ID of the message at the cursor; another one there refuses it"),

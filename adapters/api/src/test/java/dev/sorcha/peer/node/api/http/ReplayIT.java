@@ -253,7 +253,7 @@ final class ReplayIT {
   @ParameterizedTest
   @ValueSource(strings = {"{'to':'oldest'}", "{'since':1}"})
   void rewindBeyondTheOldestReportsWhatWasPrunedAndDoesNotSuspend(String move) throws Exception {
-    stream("/transactions/stream?subscriber=billing").close();
+    stream("/transactions/stream?subscriber=billing&after=newest").close();
     node.pruneBefore(3);
 
     assertThat(post(BILLING + "/move", move).toString())

@@ -6,6 +6,11 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 /** Where a reader with its own cursor begins, or a subscriber that is new or is being moved. */
 public sealed interface StartPoint {
 
+  /** Returns the start of a reader that names none. A new subscriber passes over nothing stored. */
+  static StartPoint usual(boolean isNamed) {
+    return isNamed ? new After(0, "") : new Newest();
+  }
+
   /** Starts with the next item. */
   record Newest() implements StartPoint {}
 
