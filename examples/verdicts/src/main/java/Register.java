@@ -35,8 +35,7 @@ final class Register {
     try (Connection database = DriverManager.getConnection(DATABASE);
         Peer peer = PeerClient.builder().dataFolder(Path.of(arguments[0])).build()) {
       Register register = new Register(peer, database);
-      try (Consumer consumer =
-          peer.subscriber("register").startAfter(0).withoutEnvelopes().consume(register::handle)) {
+      try (Consumer consumer = peer.subscriber("register").consume(register::handle)) {
         consumer.await();
       }
     }

@@ -14,7 +14,7 @@ final class Validator {
   public static void main(String[] arguments) throws IOException {
     try (Peer peer = PeerClient.builder().dataFolder(Path.of(arguments[0])).build()) {
       // Envelopes carry the messages of other applications, and are no transfers.
-      NamedSubscriber validator = peer.subscriber(NAME).startAfter(0).withoutEnvelopes();
+      NamedSubscriber validator = peer.subscriber(NAME);
       try (Consumer consumer = validator.consume(delivery -> judge(validator, delivery))) {
         consumer.await();
       }

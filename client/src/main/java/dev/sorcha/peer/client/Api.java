@@ -21,7 +21,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -78,7 +77,7 @@ final class Api {
   }
 
   /** Returns deliveries in the node's binary form. */
-  CompletableFuture<List<Delivery>> page(String path) {
+  CompletableFuture<PageSource.Page> page(String path) {
     return send(
         Call.get(path), this::wholeBody, response -> PageSource.parse(requireGate(response)));
   }

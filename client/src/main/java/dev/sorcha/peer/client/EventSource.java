@@ -45,6 +45,7 @@ final class EventSource implements Transport.Source {
   private final Api api;
   private final Retrier retrier;
   private final InputStream stream;
+  private final boolean withEnvelopes;
   private final EventReader lines;
 
   /** Events of which the application has no bytes yet. */
@@ -104,7 +105,8 @@ final class EventSource implements Transport.Source {
     }
   }
 
-  private EventSource(Api api, Retrier retrier, InputStream stream) {
+  private EventSource(Api api, Retrier retrier, InputStream stream, boolean withEnvelopes) {
+    this.withEnvelopes = withEnvelopes;
     this.api = api;
     this.retrier = retrier;
     this.stream = stream;
@@ -112,10 +114,11 @@ final class EventSource implements Transport.Source {
   }
 
   /** Opens the stream of a route with its query. Fails with a {@link PeerException}. */
-  static CompletableFuture<EventSource> open(Api api, Retrier retrier, String route) {
+  static CompletableFuture<EventSource> open(
+      Api api, Retrier retrier, String route, boolean withEnvelopes) {
     return api.open("/api/v1/" + route)
         .thenApply(stream -> {
-          EventSource source = new EventSource(api, retrier, stream);
+          EventSource source = new EventSource(api, retrier, stream, withEnvelopes);
           source.watch();
           return source;
         });
@@ -200,8 +203,8 @@ final class EventSource implements Transport.Source {
   private List<Delivery> page(long max) {
     List<Delivery> found;
     try {
-      String path = PageSource.path(rows.getFirst().sequence() - 1, max, 0);
-      found = retrier.<List<Delivery>>retried(() -> api.page(path)).join();
+      String path = PageSource.path(rows.getFirst().sequence() - 1, max, 0, withEnvelopes);
+      found = retrier.<PageSource.Page>retried(() -> api.page(path)).join().deliveries();
     } catch (CancellationException | CompletionException refused) {
       PeerException refusal = Api.refusal(refused);
       if (refusal.gap().filter(gap -> gap.cause().equals("damaged")).isPresent()) {

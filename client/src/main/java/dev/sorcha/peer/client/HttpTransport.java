@@ -174,10 +174,10 @@ final class HttpTransport implements Transport {
       route += "accept=" + String.join(",", query.terms().words()) + "&";
     }
     if (query.subscriber().isEmpty() && !query.topics().isEmpty()) {
-      return events(route + "after=" + query.after() + "&afterId=" + query.afterHash());
+      return events(route + "after=" + query.after() + "&afterId=" + query.afterHash(), query);
     }
     if (query.subscriber().isEmpty()) {
-      return new PageSource(api, query.after(), query.afterHash());
+      return new PageSource(api, query.after(), query.afterHash(), query.terms().withEnvelopes());
     }
     route += "subscriber=" + query.subscriber().get();
     if (query.since().isPresent()) {
@@ -189,6 +189,9 @@ final class HttpTransport implements Transport {
     if (query.terms().countsExcess() && !query.topics().isEmpty()) {
       route += "&countExcess=true";
     }
+    if (query.terms().withEnvelopes()) {
+      route += "&envelopes=true";
+    }
     if (query.isShared()) {
       route +=
           "&shared=true&prefetch="
@@ -198,12 +201,12 @@ final class HttpTransport implements Transport {
     } else if (query.window() != Query.DEFAULT_WINDOW) {
       route += "&window=" + query.window();
     }
-    return events(route);
+    return events(route, query);
   }
 
-  private Source events(String route) {
+  private Source events(String route, Query query) {
     try {
-      return EventSource.open(api, retrier, route).join();
+      return EventSource.open(api, retrier, route, query.terms().withEnvelopes()).join();
     } catch (CompletionException failure) {
       throw Api.refusal(failure);
     }

@@ -29,7 +29,6 @@ public final class NamedSubscriber {
   private final PeerClient client;
   private final Transport.Query query;
   private final FailurePolicy policy;
-  private final boolean skipsEnvelopes;
 
   /** Whether {@link #accepting} has overridden what {@link #onGap} implies. */
   private final boolean isAcceptChosen;
@@ -44,7 +43,6 @@ public final class NamedSubscriber {
         FailurePolicy.retryForever(),
         gap -> {},
         NamedSubscriber::reportUncaught,
-        false,
         false);
   }
 
@@ -54,10 +52,9 @@ public final class NamedSubscriber {
       FailurePolicy policy,
       java.util.function.Consumer<? super Gap> gapListener,
       java.util.function.Consumer<? super Throwable> errorListener,
-      boolean skipsEnvelopes,
       boolean isAcceptChosen) {
     this.isAcceptChosen = isAcceptChosen;
-    this.skipsEnvelopes = skipsEnvelopes;
+
     this.client = client;
     this.query = query;
     this.policy = policy;
@@ -94,8 +91,7 @@ public final class NamedSubscriber {
           "ackTimeout: " + ackTimeout + " (expected: 1 second to 1 hour)");
     }
     Transport.Query shared = query.shared(prefetch, Duration.ofSeconds(ackTimeout.toSeconds()));
-    return new NamedSubscriber(
-        client, shared, policy, gapListener, errorListener, skipsEnvelopes, isAcceptChosen);
+    return new NamedSubscriber(client, shared, policy, gapListener, errorListener, isAcceptChosen);
   }
 
   /**
@@ -112,7 +108,6 @@ public final class NamedSubscriber {
         policy,
         gapListener,
         errorListener,
-        skipsEnvelopes,
         isAcceptChosen);
   }
 
@@ -124,20 +119,13 @@ public final class NamedSubscriber {
         policy,
         gapListener,
         errorListener,
-        skipsEnvelopes,
         isAcceptChosen);
   }
 
   /** Lets a new name start with the first item that reached the node at this time or later. */
   public NamedSubscriber startAt(Instant time) {
     return new NamedSubscriber(
-        client,
-        query.startingAt(time),
-        policy,
-        gapListener,
-        errorListener,
-        skipsEnvelopes,
-        isAcceptChosen);
+        client, query.startingAt(time), policy, gapListener, errorListener, isAcceptChosen);
   }
 
   /**
@@ -159,19 +147,19 @@ public final class NamedSubscriber {
    */
   public NamedSubscriber topics(Topic selection) {
     return new NamedSubscriber(
-        client,
-        selection.selectedBy(query),
-        policy,
-        gapListener,
-        errorListener,
-        skipsEnvelopes,
-        isAcceptChosen);
+        client, selection.selectedBy(query), policy, gapListener, errorListener, isAcceptChosen);
   }
 
-  /** Lets {@link #consume} acknowledge {@linkplain Delivery#isEnvelope envelopes} unhandled. */
+  /**
+   * Also reads the {@linkplain Delivery#isEnvelope envelopes}, which carry the messages of topics.
+   */
+  public NamedSubscriber withEnvelopes() {
+    return with(query.terms().withEnvelopes(true));
+  }
+
+  /** Reads no envelopes, which is the default. */
   public NamedSubscriber withoutEnvelopes() {
-    return new NamedSubscriber(
-        client, query, policy, gapListener, errorListener, true, isAcceptChosen);
+    return with(query.terms().withEnvelopes(false));
   }
 
   /**
@@ -195,7 +183,6 @@ public final class NamedSubscriber {
         policy,
         gapListener,
         errorListener,
-        skipsEnvelopes,
         true);
   }
 
@@ -209,13 +196,7 @@ public final class NamedSubscriber {
 
   private NamedSubscriber with(Transport.Terms terms) {
     return new NamedSubscriber(
-        client,
-        query.with(terms),
-        policy,
-        gapListener,
-        errorListener,
-        skipsEnvelopes,
-        isAcceptChosen);
+        client, query.with(terms), policy, gapListener, errorListener, isAcceptChosen);
   }
 
   /** Sets what {@link #consume} does when the handler throws. By default it retries for ever. */
@@ -226,7 +207,6 @@ public final class NamedSubscriber {
         Objects.requireNonNull(failurePolicy),
         gapListener,
         errorListener,
-        skipsEnvelopes,
         isAcceptChosen);
   }
 
@@ -245,7 +225,6 @@ public final class NamedSubscriber {
         policy,
         Objects.requireNonNull(listener),
         errorListener,
-        skipsEnvelopes,
         isAcceptChosen);
   }
 
@@ -256,13 +235,7 @@ public final class NamedSubscriber {
    */
   public NamedSubscriber onFatalError(java.util.function.Consumer<? super Throwable> listener) {
     return new NamedSubscriber(
-        client,
-        query,
-        policy,
-        gapListener,
-        Objects.requireNonNull(listener),
-        skipsEnvelopes,
-        isAcceptChosen);
+        client, query, policy, gapListener, Objects.requireNonNull(listener), isAcceptChosen);
   }
 
   static void reportUncaught(Throwable error) {
@@ -299,11 +272,7 @@ public final class NamedSubscriber {
             client.acknowledger(name(), query.isShared()),
             new DeliveryQueue(query),
             policy,
-            delivery -> {
-              if (!skipsEnvelopes || !delivery.isEnvelope()) {
-                handler.handle(delivery);
-              }
-            }));
+            handler));
   }
 
   /**
@@ -363,13 +332,7 @@ public final class NamedSubscriber {
 
   NamedSubscriber window(int messages) {
     return new NamedSubscriber(
-        client,
-        query.withWindow(messages),
-        policy,
-        gapListener,
-        errorListener,
-        skipsEnvelopes,
-        isAcceptChosen);
+        client, query.withWindow(messages), policy, gapListener, errorListener, isAcceptChosen);
   }
 
   /** Half of the window stays free, so that the stream continues during the request. */

@@ -79,6 +79,12 @@ public interface Peer extends AutoCloseable {
   Flow.Publisher<Delivery> deliveriesAfter(long cursor, String hash);
 
   /**
+   * Works like {@link #deliveriesAfter(long)}, and also returns the {@linkplain Delivery#isEnvelope
+   * envelopes}, which carry the messages of topics.
+   */
+  Flow.Publisher<Delivery> deliveriesWithEnvelopesAfter(long cursor);
+
+  /**
    * Returns a subscriber whose cursor the node keeps.
    *
    * @param name 1 to 64 of {@code a-z}, {@code 0-9}, {@code .}, {@code _} and {@code -}

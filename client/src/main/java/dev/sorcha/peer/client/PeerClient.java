@@ -117,6 +117,12 @@ public final class PeerClient implements Peer {
   }
 
   @Override
+  public Flow.Publisher<Delivery> deliveriesWithEnvelopesAfter(long cursor) {
+    return publisher(
+        queryAfter(cursor, "").with(Transport.Terms.DEFAULT.withEnvelopes(true)), gap -> {});
+  }
+
+  @Override
   public NamedSubscriber subscriber(String name) {
     return subscribers.computeIfAbsent(requireName(name), it -> new NamedSubscriber(this, it));
   }
@@ -292,9 +298,11 @@ public final class PeerClient implements Peer {
   }
 
   private Flow.Publisher<Delivery> publisher(long cursor, String hash) {
-    return publisher(
-        new Transport.Query(Optional.empty(), requireCursor(cursor), hash, 0, Duration.ZERO),
-        gap -> {});
+    return publisher(queryAfter(cursor, hash), gap -> {});
+  }
+
+  private static Transport.Query queryAfter(long cursor, String hash) {
+    return new Transport.Query(Optional.empty(), requireCursor(cursor), hash, 0, Duration.ZERO);
   }
 
   /** Each subscription reads for itself. */

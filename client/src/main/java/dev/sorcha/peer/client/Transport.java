@@ -196,10 +196,11 @@ public interface Transport {
    * What a reader wants beyond the default.
    *
    * @param countsExcess whether the node only counts rejections beyond their origin's share
+   * @param withEnvelopes whether a reader of transactions also gets those that carry messages
    */
-  record Terms(Set<Accept> accepted, boolean countsExcess) {
+  record Terms(Set<Accept> accepted, boolean countsExcess, boolean withEnvelopes) {
 
-    static final Terms DEFAULT = new Terms(Set.of(), false);
+    static final Terms DEFAULT = new Terms(Set.of(), false, false);
 
     /** Copies the set. */
     public Terms {
@@ -207,7 +208,7 @@ public interface Transport {
     }
 
     Terms accepting(Collection<Accept> kinds) {
-      return new Terms(Set.copyOf(kinds), countsExcess);
+      return new Terms(Set.copyOf(kinds), countsExcess, withEnvelopes);
     }
 
     Terms alsoAccepting(Accept... kinds) {
@@ -215,7 +216,11 @@ public interface Transport {
     }
 
     Terms countingExcess() {
-      return new Terms(accepted, true);
+      return new Terms(accepted, true, withEnvelopes);
+    }
+
+    Terms withEnvelopes(boolean areWanted) {
+      return new Terms(accepted, countsExcess, areWanted);
     }
 
     /** Returns the names of what the reader accepts. */

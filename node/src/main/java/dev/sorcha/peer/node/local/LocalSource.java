@@ -52,9 +52,12 @@ final class LocalSource implements Transport.Source {
   }
 
   private static Feed open(Services services, Transport.Query query) {
-    if (!query.topics().isEmpty()) {
-      return LocalMessages.open(services, query);
-    }
+    return query.topics().isEmpty()
+        ? services.messages().transactions(openLog(services, query), query.terms().withEnvelopes())
+        : LocalMessages.open(services, query);
+  }
+
+  private static Feed openLog(Services services, Transport.Query query) {
     if (query.subscriber().isEmpty()) {
       return services
           .reader()
@@ -127,7 +130,9 @@ final class LocalSource implements Transport.Source {
 
   @Override
   public long passedThrough() {
-    return feed.pendingGap().isEmpty() ? passedThrough : 0;
+    return position == rows.size() && feed.pendingGap().isEmpty()
+        ? Math.max(passedThrough, feed.passedThrough())
+        : 0;
   }
 
   private List<Delivery> read(long max) throws InterruptedException {

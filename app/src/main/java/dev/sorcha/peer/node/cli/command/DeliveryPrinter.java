@@ -91,8 +91,7 @@ public final class DeliveryPrinter<T> {
 
     Place placeOf(T delivery);
 
-    /** Prints a delivery, or returns false if the user does not want it. */
-    boolean show(NodeClient client, T delivery) throws CommandFailed, NodeUnreachable, ApiProblem;
+    void show(NodeClient client, T delivery) throws CommandFailed, NodeUnreachable, ApiProblem;
 
     /** Reports a gap that comes without a delivery. */
     void showGap(GapJson gap);
@@ -249,6 +248,8 @@ public final class DeliveryPrinter<T> {
       } catch (IllegalArgumentException malformed) {
         throw new CommandFailed(
             ExitCode.FAILED, "the node sent an invalid event: " + malformed.getMessage());
+      } finally {
+        deliveries.passedThrough().ifPresent(it -> resumption.advanceTo(new Cursor(it, "")));
       }
     }
   }
@@ -311,7 +312,8 @@ public final class DeliveryPrinter<T> {
       }
       T delivery = source.parse(event.get());
       Place place = source.placeOf(delivery);
-      if (!place.equals(unacknowledged) && source.show(client, delivery)) {
+      if (!place.equals(unacknowledged)) {
+        source.show(client, delivery);
         seen++;
         resumption.onProgress();
       }

@@ -18,6 +18,7 @@ public final class EventStream implements AutoCloseable {
 
   private final InputStream in;
   private final LineReader lines;
+  private OptionalLong passedThrough = OptionalLong.empty();
 
   public EventStream(InputStream in) {
     this(in, MAX_LINE_BYTES);
@@ -35,8 +36,16 @@ public final class EventStream implements AutoCloseable {
    */
   public OptionalLong readInitialId() throws IOException {
     String line = new String(lines.next().orElse(new byte[0]), StandardCharsets.UTF_8);
-    String id = line.startsWith("id:") ? line.substring("id:".length()).strip() : "";
+    return cursorOf(line.startsWith("id:") ? line.substring("id:".length()).strip() : "");
+  }
+
+  private static OptionalLong cursorOf(String id) {
     return id.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(id)) : OptionalLong.empty();
+  }
+
+  /** Returns the ID without data that has come last, unless an event has followed it. */
+  public OptionalLong passedThrough() {
+    return passedThrough;
   }
 
   /** One event; missing fields are empty. */
@@ -65,7 +74,11 @@ public final class EventStream implements AutoCloseable {
       line = line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
       if (line.isEmpty()) {
         if (!data.isEmpty()) {
+          passedThrough = OptionalLong.empty();
           return Optional.of(new Event(id, type, data.substring(0, data.length() - 1)));
+        }
+        if (!id.isEmpty()) {
+          passedThrough = cursorOf(id);
         }
         id = "";
         type = "";

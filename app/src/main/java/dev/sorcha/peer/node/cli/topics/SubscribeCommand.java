@@ -219,9 +219,8 @@ public final class SubscribeCommand extends NodeCommand {
     }
 
     @Override
-    public boolean show(NodeClient client, Document<TopicJson.Message> message) {
+    public void show(NodeClient client, Document<TopicJson.Message> message) {
       print(message);
-      return true;
     }
 
     @Override

@@ -129,9 +129,10 @@ public final class WatchCommand extends NodeCommand {
   private boolean content;
 
   @Option(
-      names = "--no-envelopes",
-      description = "Leave out the envelopes of messages, which the command subscribe reads.")
-  private boolean noEnvelopes;
+      names = "--envelopes",
+      negatable = true,
+      description = "Also show the envelopes of messages, which the command subscribe reads.")
+  private boolean envelopes;
 
   @Option(names = "--count", paramLabel = "N", description = "Stop after this many transactions.")
   private @Nullable Long count;
@@ -207,7 +208,9 @@ public final class WatchCommand extends NodeCommand {
     public EventStream open(NodeClient client, String parameters)
         throws NodeUnreachable, ApiProblem {
       String previews = table == null ? "" : StoredTransactions.PREVIEWS;
-      String query = (parameters + previews + "&gaps=true").substring(1);
+      String query =
+          (parameters + previews + "&gaps=true" + (envelopes ? "&envelopes=true" : ""))
+              .substring(1);
       EventStream stream =
           new EventStream(client.deliveries("/api/v1/transactions/stream?" + query));
       boolean isFirst = stored == null;
@@ -229,9 +232,9 @@ public final class WatchCommand extends NodeCommand {
     }
 
     @Override
-    public boolean show(NodeClient client, DeliveryJson.Row row)
+    public void show(NodeClient client, DeliveryJson.Row row)
         throws CommandFailed, NodeUnreachable, ApiProblem {
-      return print(client, row);
+      print(client, row);
     }
 
     @Override
@@ -250,14 +253,11 @@ public final class WatchCommand extends NodeCommand {
     }
   }
 
-  /** Prints a delivery. Returns false for an unwanted envelope. */
-  private boolean print(NodeClient client, DeliveryJson.Row data)
+  private void print(NodeClient client, DeliveryJson.Row data)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     TxId id = TxId.parse(data.hash());
     reportGap(data.gap());
-    if (noEnvelopes && isEnvelope(data)) {
-      return false;
-    }
+
     boolean needsBody = raw || save != null || (content && table == null);
     byte[] body = needsBody ? client.transaction(id) : new byte[0];
     if (save != null) {
@@ -275,7 +275,6 @@ public final class WatchCommand extends NodeCommand {
     } else {
       console().print(output.isJson() ? json(id, data, body) : line(id, data, body));
     }
-    return true;
   }
 
   private String line(TxId id, DeliveryJson.Row data, byte[] body) {

@@ -70,7 +70,8 @@ final class NodeApi {
   void forEachDelivery(RunningNode node, Consumer<byte[]> action) throws Exception {
     long after = 0;
     while (true) {
-      ByteBuffer page = ByteBuffer.wrap(bytes(node, "/transactions/batch?after=" + after));
+      ByteBuffer page =
+          ByteBuffer.wrap(bytes(node, "/transactions/batch?envelopes=true&after=" + after));
       if (!page.hasRemaining()) {
         return;
       }
@@ -103,7 +104,8 @@ final class NodeApi {
   void awaitDeliveries(RunningNode node, long after, Set<TxId> expected) throws Exception {
     Queue<JsonNode> events = new ConcurrentLinkedQueue<>();
     HttpResponse<Stream<String>> response =
-        client(node).get("/transactions/stream?after=" + after, BodyHandlers.ofLines());
+        client(node)
+            .get("/transactions/stream?envelopes=true&after=" + after, BodyHandlers.ofLines());
     try (var threads = Executors.newVirtualThreadPerTaskExecutor();
         Stream<String> lines = response.body()) {
       assertThat(response.statusCode()).isEqualTo(200);

@@ -76,7 +76,7 @@ final class GrpcDeliveries {
         streams,
         caller,
         () -> {
-          try (Feed feed = feed(request, grant)) {
+          try (Feed feed = topics.transactions(feed(request, grant), request.getEnvelopes())) {
             GapWatch gaps = new GapWatch(feed, request.getGaps());
             while (true) {
               List<Delivered> rows = gaps.next(IDLE_TIMEOUT);

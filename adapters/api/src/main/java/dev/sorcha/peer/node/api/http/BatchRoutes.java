@@ -22,6 +22,8 @@ import dev.sorcha.peer.node.api.service.reading.Delivered;
 import dev.sorcha.peer.node.api.service.reading.DeliveryFeed;
 import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.api.service.reading.Feed;
+import dev.sorcha.peer.node.api.service.reading.MessageReader;
+import dev.sorcha.peer.node.api.service.reading.PlainTransactions;
 import dev.sorcha.peer.node.api.service.subscribers.Subscriptions;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -61,6 +63,9 @@ final class BatchRoutes {
    */
   static final int MAX_WAIT = 20;
 
+  /** The header of an empty response with the cursor after the envelopes that it has left out. */
+  private static final String NEXT_HEADER = "Sorcha-Next";
+
   private static final int LENGTH_BYTES = Integer.BYTES;
   private static final int HEAD_BYTES = Long.BYTES + TxId.BYTES + LENGTH_BYTES;
 
@@ -68,6 +73,7 @@ final class BatchRoutes {
   private static final int PRUNED = -1;
 
   private final DeliveryReader reader;
+  private final MessageReader messages;
   private final Submitter submitter;
   private final Subscriptions subscriptions;
   private final BodyQuota quota;
@@ -75,6 +81,7 @@ final class BatchRoutes {
 
   BatchRoutes(Services services, BodyQuota quota, OpenStreams streams) {
     this.reader = services.reader();
+    this.messages = services.messages();
     this.submitter = services.submitter();
     this.subscriptions = services.subscriptions();
     this.quota = quota;
@@ -158,20 +165,29 @@ final class BatchRoutes {
       ctx.contentType(HttpListener.BYTES_TYPE);
       return;
     }
-    try (Feed feed = feed(ctx)) {
+    boolean withEnvelopes = Parameter.flag(ctx, "envelopes");
+    try (Feed all = feed(ctx)) {
+      PlainTransactions.Read limited =
+          time -> all instanceof DeliveryFeed own ? own.next(time, limit) : all.next(time);
+      Feed feed = withEnvelopes ? all : messages.withoutEnvelopes(all, limited);
+      PlainTransactions.Read read = withEnvelopes ? limited : feed::next;
       List<Delivered> rows = new ArrayList<>();
       if (seconds == 0 || HttpListener.isHead(ctx)) {
-        rows.addAll(next(feed, Duration.ofNanos(1), limit));
-        if (feed instanceof DeliveryFeed own && own.isAwaitingRepair()) {
+        rows.addAll(available(read));
+        if (all instanceof DeliveryFeed own && own.isAwaitingRepair()) {
           // An empty response would say that the reader has everything.
           throw new ApiException(
               ErrorCode.BUSY, "the next transaction is being repaired; try again");
         }
       } else if (!HttpStreams.run(
-          ctx, streams, () -> rows.addAll(read(feed, Duration.ofSeconds(seconds), limit)))) {
+          ctx, streams, () -> rows.addAll(read.next(Duration.ofSeconds(seconds))))) {
         throw new ApiException(ErrorCode.SHUTTING_DOWN, "the node is shutting down");
       }
-      write(ctx, feed, fitting(rows));
+      if (rows.isEmpty() && feed.passedThrough() > 0) {
+        ctx.header(NEXT_HEADER, Long.toString(feed.passedThrough()));
+        feed.pendingGap().ifPresent(gap -> ctx.header(GapJson.HEADER, GapJson.of(gap).text()));
+      }
+      write(ctx, feed, fitting(rows.subList(0, Math.min(limit, rows.size()))));
     }
   }
 
@@ -196,16 +212,9 @@ final class BatchRoutes {
     return feed;
   }
 
-  private static List<Delivered> read(Feed feed, Duration time, int max)
-      throws InterruptedException {
-    return feed instanceof DeliveryFeed own
-        ? own.next(time, max)
-        : feed.next(time).stream().limit(max).toList();
-  }
-
-  private static List<Delivered> next(Feed feed, Duration time, int max) {
+  private static List<Delivered> available(PlainTransactions.Read read) {
     try {
-      return read(feed, time, max);
+      return read.next(Duration.ofNanos(1));
     } catch (InterruptedException stopping) {
       throw ApiException.interrupted();
     }

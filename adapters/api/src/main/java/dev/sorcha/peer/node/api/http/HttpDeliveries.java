@@ -72,7 +72,9 @@ final class HttpDeliveries {
           boolean wantsGaps = Parameter.flag(ctx, "gaps");
           StartPoint start = start(ctx);
           long cursor = reader.cursorOf(start);
-          try (Feed feed = feed(ctx, start, cursor)) {
+          boolean withEnvelopes = Parameter.flag(ctx, "envelopes");
+          try (Feed feed =
+              services.messages().transactions(feed(ctx, start, cursor), withEnvelopes)) {
             boolean isChosenByNode = !isNamed(ctx) && !(start instanceof StartPoint.After);
             write(
                 ctx,
@@ -158,8 +160,7 @@ final class HttpDeliveries {
     try {
       OutputStream out = ctx.res().getOutputStream();
       if (cursor.isPresent()) {
-        // An ID without data is no event, but a client that reconnects sends it back.
-        out.write(("id: " + cursor.getAsLong() + "\n\n").getBytes(StandardCharsets.US_ASCII));
+        writeCursor(out, cursor.getAsLong());
       }
       // Some proxies forward the headers only with the first bytes of the body.
       out.write(HEARTBEAT);
@@ -169,6 +170,11 @@ final class HttpDeliveries {
         DeliveryRows json = new DeliveryRows(services, rows, bodyBytes);
         writeBatch(out, feed, rows, index -> checked(json, index, feed, rows.get(index)));
         writeGap(out, gaps);
+        // A new stream from beyond a gap would not report it.
+        if (feed.passedThrough() > 0 && feed.pendingGap().isEmpty() && !isNamed(ctx)) {
+          writeCursor(out, feed.passedThrough());
+          out.flush();
+        }
       }
     } catch (ApiException refused) {
       end(ctx, refused);
@@ -176,6 +182,11 @@ final class HttpDeliveries {
       // The reader disconnected or stalled. It knows its last event and can resume there.
       return;
     }
+  }
+
+  /** An ID without data is no event, but a client that reconnects sends it back. */
+  static void writeCursor(OutputStream out, long cursor) throws IOException {
+    out.write(("id: " + cursor + "\n\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   /** Writes the gap that follows the last rows, if there is a new one. */

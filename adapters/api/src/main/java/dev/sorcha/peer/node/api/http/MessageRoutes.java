@@ -248,8 +248,7 @@ final class MessageRoutes {
     try {
       OutputStream out = ctx.res().getOutputStream();
       if (cursor.isPresent()) {
-        // An ID without data is no event, but a client that reconnects sends it back.
-        out.write(ascii("id: " + cursor.getAsLong() + "\n\n"));
+        HttpDeliveries.writeCursor(out, cursor.getAsLong());
       }
       out.write(HttpDeliveries.HEARTBEAT);
       ctx.res().flushBuffer();

@@ -120,6 +120,9 @@ final class Operations {
   private static final Query ACCEPT =
       oneOf("accept", List.of("loss"), "Resume the subscriber if it is suspended");
 
+  private static final Query ENVELOPES =
+      new Query("envelopes", Schemas.schema("type", "boolean"), "Also those that carry messages");
+
   private static final Query SINCE =
       number("since", 0, Long.MAX_VALUE, "Begin at this time of arrival, in Unix milliseconds");
 
@@ -249,6 +252,7 @@ final class Operations {
                     "Continue past pruned transactions, as after=0 does"),
                 text("subscriber", "Read after the cursor that the node keeps under this name"),
                 ACCEPT,
+                ENVELOPES,
                 number("limit", 1, BatchRoutes.MAX, "Most transactions"),
                 number("wait", 0, BatchRoutes.MAX_WAIT, "Longest wait for one, in seconds"))
             .answers(DELIVERIES),
@@ -280,6 +284,7 @@ final class Operations {
                 BODY_BYTES,
                 text("subscriber", "Name under which the node keeps the cursor"),
                 ACCEPT,
+                ENVELOPES,
                 new Query(
                     "shared", Schemas.schema("type", "boolean"), "Share them with other streams"),
                 new Query(

@@ -56,6 +56,11 @@ public interface Feed extends AutoCloseable {
   /** Moves a subscriber's cursor past the withheld rows that it may pass, and awaits the fsync. */
   default void passWithheld() {}
 
+  /** Returns the cursor after the envelopes that follow the last row; 0 if it has left none out. */
+  default long passedThrough() {
+    return 0;
+  }
+
   /**
    * Returns how often a shared subscriber's row was given to workers since the node's start, this
    * time included; 0 if the rows are not shared.

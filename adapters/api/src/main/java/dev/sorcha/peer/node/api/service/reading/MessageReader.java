@@ -211,6 +211,16 @@ public final class MessageReader {
     return topics.status();
   }
 
+  /** Returns a feed of transactions that has no envelopes, unless its reader asks for them. */
+  public Feed transactions(Feed all, boolean withEnvelopes) {
+    return withEnvelopes ? all : withoutEnvelopes(all, all::next);
+  }
+
+  /** Leaves out the envelopes of a feed that is read in another way than usual. */
+  public Feed withoutEnvelopes(Feed all, PlainTransactions.Read read) {
+    return new PlainTransactions(all, read, this::isEnvelope);
+  }
+
   /** Whether a delivered transaction begins like an envelope. */
   public boolean isEnvelope(Delivered row) {
     return isEnvelope(row.sequence(), row.id());

@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.api.service.reading.Gate;
 import dev.sorcha.peer.node.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.node.api.service.reading.RejectedItems;
 import dev.sorcha.peer.node.api.service.reading.RowSource;
+import dev.sorcha.peer.node.api.service.reading.Withheld;
 import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.delivery.Rejection;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -262,6 +263,16 @@ final class RetryQueue {
         return Optional.empty();
       }
       return Feed.super.admit(message);
+    }
+
+    @Override
+    public void withhold(Withheld row) {
+      rows.withhold(row);
+    }
+
+    @Override
+    public void passWithheld() {
+      rows.passWithheld();
     }
 
     @Override
