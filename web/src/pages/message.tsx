@@ -200,7 +200,7 @@ export function MatchRow({ match, format, withTopic }: { match: MessagePreview; 
 }
 
 export async function readMessages(query: string): Promise<Preview[]> {
-  return (await api('GET', `messages?${query}&accept=expired,retired`)).messages.map(previewOf);
+  return (await api('GET', `messages?${query}&accept=expired,retired,markers`)).messages.map(previewOf);
 }
 
 /** Loads and shows the messages that a query selects, also those of strangers. */

@@ -45,6 +45,14 @@ public final class OutgoingMessage {
   }
 
   /**
+   * Creates the marker that a bridge publishes in place of a message that is too large. Readers get
+   * a {@linkplain Gap gap} with the cause {@code too_large} instead of it.
+   */
+  public static OutgoingMessage tooLarge(long sizeBytes) {
+    return of(new byte[0]).withHeader("sorcha-too-large", Long.toString(sizeBytes));
+  }
+
+  /**
    * Adds a header. A message has up to 16, of 2 KiB in total.
    *
    * @param name 1 to 64 of {@code a-z}, {@code 0-9} and {@code -}

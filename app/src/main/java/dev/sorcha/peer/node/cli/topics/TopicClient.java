@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class TopicClient {
 
   /** A list is for looking, so it shows what the node keeps from other readers. */
-  private static final String EVERYTHING = "&accept=expired,retired";
+  private static final String EVERYTHING = "&accept=expired,retired,markers";
 
   private final NodeClient client;
 

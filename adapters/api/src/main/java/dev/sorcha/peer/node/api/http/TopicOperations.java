@@ -55,7 +55,8 @@ final class TopicOperations {
           STRANGERS,
           text(
               "accept",
-              "Some of expired, late, retired and loss, separated by commas; by default none"),
+              "Some of expired, late, retired, loss and markers, separated by commas; by default"
+                  + " none"),
           Query.after("Cursor: the position of the last known message, or 0 for the oldest"),
           text(
               "afterId",

@@ -303,6 +303,19 @@ final class GateIT {
     assertThat(read(feed)).containsExactly("next after pruned");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void markerBecomesAGapAndStopsNobody(boolean isShared) throws Exception {
+    var marker = new MessageContent(ByteString.EMPTY, Map.of("sorcha-too-large", "99"));
+    receive(MILL, 1, marker, text("next"));
+
+    assertThat(read(subscribe(isShared, ""))).containsExactly("next after too_large");
+    assertThat(rejections()).isEmpty();
+    HttpApi http = node.apis.http(new BodyMemory(10 << 20));
+    assertThat(get(http, "/messages").at("/withheld/0/missing/0/first").asLong()).isOne();
+    assertThat(get(http, "/messages?accept=markers").path("messages")).hasSize(2);
+  }
+
   private JsonNode get(HttpApi http, String path) throws Exception {
     var response = ApiClient.at(http.uri() + "/api/v1").withToken(node.apis.token()).get(path);
     assertThat(response.headers().firstValue("Sorcha-Version")).isPresent();

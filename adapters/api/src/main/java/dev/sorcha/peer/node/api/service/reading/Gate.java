@@ -27,7 +27,9 @@ public record Gate(Set<Accept> accepted, boolean countsExcess) {
     LATE,
     RETIRED,
     /** The node resumes the subscriber after a loss of its own items. */
-    LOSS;
+    LOSS,
+    /** For tools that show everything; see {@link OpenedMessage#isMarker}. */
+    MARKERS;
 
     /** The name in the APIs. */
     public String word() {
@@ -39,6 +41,7 @@ public record Gate(Set<Accept> accepted, boolean countsExcess) {
   public enum Reason {
     EXPIRED,
     RETIRED,
+    TOO_LARGE,
     LATE;
 
     /** The name in the APIs. */
@@ -97,6 +100,9 @@ public record Gate(Set<Accept> accepted, boolean countsExcess) {
     }
     if (message.keyStatus() == KeyStatus.RETIRED && !accepts(Accept.RETIRED)) {
       return Optional.of(Reason.RETIRED);
+    }
+    if (message.isMarker() && !accepts(Accept.MARKERS)) {
+      return Optional.of(Reason.TOO_LARGE);
     }
     // Nobody acts on an expired message, so its order does no harm.
     boolean isLate =

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A delivered message with its content.
@@ -23,7 +24,8 @@ import java.util.Optional;
  * @param requestIndex its place in that request, from 0
  * @param deliveries see {@link Feed#deliveries}
  * @param isExpired the node's judgement when it opened the message
- * @param withheld present if this is only a notice, which has neither payload nor headers
+ * @param withheld present if this is only a notice, which has no payload, and no headers but those
+ *     of a marker
  */
 public record OpenedMessage(
     Delivered row,
@@ -39,14 +41,17 @@ public record OpenedMessage(
     boolean isExpired,
     Optional<Gate.Reason> withheld) {
 
+  /** The header of a marker. Its value is the size of the message that is missing. */
+  private static final String MARKER_HEADER = "sorcha-too-large";
+
   /** Returns this message as part of a row that reports another gap. */
   public OpenedMessage in(Delivered other) {
     return other.gap().equals(row.gap()) ? this : with(other, content, withheld);
   }
 
   OpenedMessage asNotice(Gate.Reason reason) {
-    var empty =
-        new EnvelopeOutline.Body(Map.of(), content.marks(), Payload.of(ByteString.EMPTY), 0);
+    Map<String, String> headers = reason == Gate.Reason.TOO_LARGE ? content.headers() : Map.of();
+    var empty = new EnvelopeOutline.Body(headers, content.marks(), Payload.of(ByteString.EMPTY), 0);
     return with(row, empty, Optional.of(reason));
   }
 
@@ -80,9 +85,22 @@ public record OpenedMessage(
     return content.marks().expiresAt();
   }
 
-  /** The earlier messages of its origin and topic that the node has stopped waiting for. */
+  /** Whether a route has published it in place of a message that was too large. */
+  public boolean isMarker() {
+    return content.payload().size() == 0 && content.headers().containsKey(MARKER_HEADER);
+  }
+
+  /**
+   * The earlier messages of its origin and topic that the node has stopped waiting for. The notice
+   * of a marker also has its own number.
+   */
   public List<NumberRange> missing() {
-    return index == 0 ? entry.placement().missing() : List.of();
+    List<NumberRange> earlier = index == 0 ? entry.placement().missing() : List.of();
+    return withheld.equals(Optional.of(Gate.Reason.TOO_LARGE))
+        ? Stream.concat(
+                earlier.stream(), Stream.of(new NumberRange(header.epoch(), number(), number())))
+            .toList()
+        : earlier;
   }
 
   /** Whether it is this node's first of an origin and topic that has older messages. */

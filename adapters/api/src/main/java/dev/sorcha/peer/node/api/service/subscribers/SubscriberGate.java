@@ -85,10 +85,10 @@ final class SubscriberGate extends WithholdingFeed {
     return Optional.empty();
   }
 
-  /** Empty for a message that cannot matter any more. */
+  /** Empty for a message of which a copy would be of no use. */
   private static Optional<String> rejectionReason(Gate.Reason reason, OpenedMessage message) {
     return switch (reason) {
-      case EXPIRED -> Optional.empty();
+      case EXPIRED, TOO_LARGE -> Optional.empty();
       case RETIRED -> Optional.of("retired: its key had been replaced or removed when it arrived");
       case LATE ->
           Optional.of(
