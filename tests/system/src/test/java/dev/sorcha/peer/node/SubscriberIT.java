@@ -233,7 +233,7 @@ final class SubscriberIT {
         assertThat(subscriber.next().type()).isEqualTo("removed");
         assertThat(subscriber.list()).contains("\"lastSequence\":3,\"subscribers\":[]");
 
-        subscriber.begin("subscriber=app");
+        subscriber.begin("subscriber=app&after=newest");
         long next = submit(node, 1).getLast();
         assertThat(subscriber.next().sequence()).isEqualTo(next);
       }

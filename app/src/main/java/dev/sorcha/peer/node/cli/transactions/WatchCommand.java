@@ -130,9 +130,11 @@ public final class WatchCommand extends NodeCommand {
 
   @Option(
       names = "--envelopes",
-      negatable = true,
       description = "Also show the envelopes of messages, which the command subscribe reads.")
   private boolean envelopes;
+
+  @Option(names = "--no-envelopes", description = "Leave them out, which is the default.")
+  private boolean noEnvelopes;
 
   @Option(names = "--count", paramLabel = "N", description = "Stop after this many transactions.")
   private @Nullable Long count;
@@ -209,7 +211,10 @@ public final class WatchCommand extends NodeCommand {
         throws NodeUnreachable, ApiProblem {
       String previews = table == null ? "" : StoredTransactions.PREVIEWS;
       String query =
-          (parameters + previews + "&gaps=true" + (envelopes ? "&envelopes=true" : ""))
+          (parameters
+                  + previews
+                  + "&gaps=true"
+                  + (envelopes && !noEnvelopes ? "&envelopes=true" : ""))
               .substring(1);
       EventStream stream =
           new EventStream(client.deliveries("/api/v1/transactions/stream?" + query));

@@ -74,12 +74,8 @@ record Operation(
 
     /** The start of a reader of deliveries. */
     static Query after(String meaning) {
-      Query cursor = number("after", 0, Long.MAX_VALUE, meaning);
-      Query newest = oneOf("after", List.of(StartParameters.NEWEST), meaning);
-      return new Query(
-          "after",
-          Schemas.schema("oneOf", List.of(cursor.schema(), newest.schema())),
-          meaning + "; newest starts with the next one");
+      return number(
+          "after", 0, Long.MAX_VALUE, meaning + ". The word newest starts with the next one");
     }
 
     static Query number(String name, long min, long max, String meaning) {
