@@ -75,7 +75,7 @@ async def measure_rate(producer_folder: str, consumer_folder: str, seconds: floa
     async with (
         AsyncPeer(producer_folder) as producer,
         AsyncPeer(consumer_folder) as consumer,
-        consumer.topic("python").subscriber("python", window=WINDOW) as subscriber,
+        consumer.topic("python").subscriber("python", after="newest", window=WINDOW) as subscriber,
     ):
         rounds = Rounds(producer, seconds)
         consuming = asyncio.create_task(subscriber.consume(rounds.on_message))

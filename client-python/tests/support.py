@@ -65,6 +65,7 @@ class Exchange(BaseHTTPRequestHandler):
 
     def begin(self, status: int = 200) -> None:
         self.send_response(status)
+        self.send_header("Sorcha-Version", "0.6.0")
         self.end_headers()
 
     def write_line(self, document: object) -> None:

@@ -1,4 +1,4 @@
-"""Consumes from a real node, and from a scripted one for late messages and gaps."""
+"""Consumes from a real node, and from a scripted one."""
 
 import asyncio
 import json
@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from support import TIMEOUT, Exchange, FakeNode, failure_of, in_thread, wait_until
 
-from sorcha_peer import AsyncPeer, Delivery, FailurePolicy, Gap, Message, Peer, PeerError, Reject, Shared, Subscriber
+from sorcha_peer import AsyncPeer, Delivery, FailurePolicy, Message, Peer, PeerError, Reject, Shared, Subscriber
 
 
 def publish(peer: Peer, topic: str, *texts: str) -> None:
@@ -53,7 +53,7 @@ def test_a_subscriber_continues_after_its_last_handled_message(peer: Peer, name:
 def test_a_with_block_creates_the_name_and_the_handler_runs_on_the_callers_thread(peer: Peer, name: str) -> None:
     publish(peer, name, "before")
     seen: list[tuple[str, threading.Thread]] = []
-    with peer.topic(name).subscriber(name) as subscriber:
+    with peer.topic(name).subscriber(name, after="newest") as subscriber:
         publish(peer, name, "after")
 
         def handle(message: Message) -> None:
@@ -145,8 +145,9 @@ def test_a_rewind_repeats_the_messages(peer: Peer, name: str) -> None:
 def test_a_second_reader_ends_the_first_and_closing_the_client_ends_the_second(
     node: Path, peer: Peer, name: str
 ) -> None:
-    with peer.topic(name).subscriber(name) as first, Peer(node) as other:
-        displaced = in_thread(lambda: first.consume(print))
+    with Peer(node) as other:
+        displaced = in_thread(lambda: peer.topic(name).subscriber(name).consume(print))
+        wait_until(lambda: state(peer, name).get("streaming"))
         second = in_thread(lambda: other.topic(name).subscriber(name).consume(print))
         assert failure_of(displaced)[0] == "SUBSCRIBER_TAKEN"
     assert second.result(TIMEOUT) is None
@@ -201,7 +202,7 @@ def test_a_coroutine_function_is_no_handler_for_blocking_code(peer: Peer, name: 
 
 def test_plain_transactions_are_submitted_found_consumed_and_rejected(peer: Peer, name: str) -> None:
     seen: list[bytes | None] = []
-    with peer.subscriber(name) as subscriber:
+    with peer.subscriber(name, after="newest") as subscriber:
 
         def handle(delivery: Delivery) -> None:
             seen.append(delivery.data)
@@ -251,41 +252,6 @@ def write_message(stream: Exchange, position: int, **members: object) -> None:
     event = {"position": position, "id": str(position), "topic": "t", "origin": {"id": "o"}, "order": "next"}
     event |= {"epoch": "e", "number": position, "publishedAt": 0, "receivedAt": 0, "envelope": "e", **members}
     stream.wfile.write(b"event: message\ndata: %b\nbytes: 1\n%d\n\n" % (json.dumps(event).encode(), position))
-
-
-@pytest.mark.parametrize("members", [{"order": "late"}, {"order": "reused"}, {"order": "new"}, {"overtaken": True}])
-def test_a_late_message_is_rejected_unless_it_has_a_handler(fake: FakeNode, members: dict[str, object]) -> None:
-    with fake.client(patience=0) as peer:
-        late: list[Message] = []
-        for on_late, route in [(None, "rejections?countExcess=true"), (late.append, "ack?rewoundAt=0")]:
-            subscriber = peer.topic("t").subscriber("s", count_excess_rejections=True)
-            consuming = in_thread(partial(subscriber.consume, id, on_late=on_late))
-            stream = fake.next()
-            stream.begin()
-            write_message(stream, 1, **members)
-            assert fake.next().path == f"/api/v1/subscribers/s/{route}"
-            subscriber.stop()
-            consuming.result(TIMEOUT)
-        assert len(late) == 1
-
-
-def test_a_suspended_subscriber_resumes_and_hears_of_the_gap_once(fake: FakeNode) -> None:
-    gap = {"after": 1, "through": 4, "cause": "pruned"}
-    gaps: list[Gap] = []
-    with fake.client() as peer:
-        subscriber = peer.topic("t").subscriber("s", after=0)
-        consuming = in_thread(lambda: consume_until(subscriber, "5", on_gap=gaps.append))
-        fake.next().respond({"code": "SUBSCRIBER_SUSPENDED"}, 409)
-        resume = fake.next()
-        assert resume.path.endswith("/s/resume")
-        resume.respond({})
-        stream = fake.next()
-        stream.begin()
-        stream.wfile.write(b"event: gap\ndata: %b\n\n" % json.dumps(gap).encode())
-        wait_until(lambda: gaps)
-        write_message(stream, 5, gap=gap)
-        fake.next().respond({})
-        assert (consuming.result(TIMEOUT), gaps) == (["5"], [Gap(1, 4, "pruned")])
 
 
 def test_a_reader_reconnects_after_its_last_message(fake: FakeNode) -> None:

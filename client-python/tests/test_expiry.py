@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support import TIMEOUT, FakeNode, in_thread
-from test_consuming import consume_until, write_message
+from support import TIMEOUT, FakeNode, in_thread, wait_until
+from test_consuming import consume_until, publish, state, write_message
 
 from sorcha_peer import AsyncPeer, FailurePolicy, Message, Peer, Shared, Wait
 
@@ -27,13 +27,13 @@ def rejections(peer: Peer, name: str) -> list[str]:
     return [each["reason"] for each in peer.request("GET", f"/subscribers/{name}/rejections")["rejections"]]
 
 
-def test_every_way_of_publishing_carries_the_deadline_and_iterators_pass_it_on(peer: Peer, name: str) -> None:
+def test_every_way_of_publishing_carries_the_deadline(peer: Peer, name: str) -> None:
     topic = peer.topic(name)
     topic.send("a", expires=FUTURE + 0.25, headers={"h": "v"})
     topic.send("b")
     topic.publish("c", expires=datetime.fromtimestamp(PAST, UTC))
     topic.publish(bytes(600 << 10), expires=FUTURE, wait=Wait(2, seconds=0))
-    messages = list(islice(topic.messages(0, timeout=TIMEOUT), 4))
+    messages = list(islice(topic.messages(0, accept=["expired"], timeout=TIMEOUT), 4))
     expected = [(FUTURE + 0.25, False), (None, False), (PAST, True), (FUTURE, False)]
     assert [(each.expires_at, each.expired) for each in messages] == expected
     assert messages[0].headers == {"h": "v"}
@@ -59,11 +59,44 @@ def test_a_deadline_that_is_no_point_in_time_is_refused(
 
 
 @pytest.mark.parametrize("shared", [None, Shared()])
-def test_an_expired_message_is_rejected_without_its_handler(peer: Peer, name: str, shared: Shared | None) -> None:
+def test_an_expired_message_is_only_counted_without_its_handler(peer: Peer, name: str, shared: Shared | None) -> None:
     peer.topic(name).publish("old", expires=PAST)
     peer.topic(name).publish("new", expires=FUTURE)
     assert consume_until(peer.topic(name).subscriber(name, after=0, shared=shared), "new") == ["new"]
-    assert rejections(peer, name) == ["expired"]
+    wait_until(lambda: state(peer, name)["expired"] == 1)
+    assert rejections(peer, name) == []
+
+
+def test_a_message_that_expires_in_the_client_is_only_counted(
+    peer: Peer, name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    peer.topic(name).publish("waiting", expires=FUTURE)
+    peer.topic(name).publish("last")
+    advance_clock_past(monkeypatch, FUTURE)
+    assert consume_until(peer.topic(name).subscriber(name), "last") == ["last"]
+    assert (state(peer, name)["expired"], rejections(peer, name)) == (1, [])
+
+
+def test_an_iterator_passes_over_what_expires_at_the_node_or_in_its_queue(
+    peer: Peer, name: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    for text, expires in [("old", PAST), ("first", FUTURE), ("waiting", FUTURE), ("last", None)]:
+        peer.topic(name).publish(text, expires=expires)
+    messages = peer.topic(name).messages(0, timeout=TIMEOUT)
+    assert next(messages).text == "first"
+    advance_clock_past(monkeypatch, FUTURE)
+    assert next(messages).text == "last"
+    wait_until(lambda: caplog.text.count("as expired") == 2)
+
+
+def test_a_with_block_withholds_nothing_from_the_handlers_that_follow(peer: Peer, name: str) -> None:
+    peer.topic(name).publish("old", expires=PAST)
+    publish(peer, name, "last")
+    expired: list[Message] = []
+    with peer.topic(name).subscriber(name) as subscriber:
+        assert state(peer, name)["behind"] == 2
+        assert consume_until(subscriber, "last", on_expired=expired.append) == ["last"]
+    assert [each.text for each in expired] == ["old"]
 
 
 def test_a_message_that_expires_behind_a_slow_handler_goes_to_on_expired(
@@ -112,7 +145,7 @@ def test_asyncio_checks_before_a_retry_and_retries_a_failing_on_expired(
 
 
 @pytest.mark.parametrize("members", [{}, {"order": "late"}, {"retry": True}])
-def test_the_nodes_flag_outranks_the_own_clock_and_the_rejection_may_be_only_counted(
+def test_the_nodes_flag_outranks_the_own_clock_and_the_message_is_reported_as_expired(
     fake: FakeNode, members: dict[str, object]
 ) -> None:
     handled: list[Message] = []
@@ -123,7 +156,7 @@ def test_the_nodes_flag_outranks_the_own_clock_and_the_rejection_may_be_only_cou
         stream.begin()
         write_message(stream, 1, expiresAt=FUTURE * 1000, expired=True, **members)
         rejection = fake.next()
-        assert rejection.path == "/api/v1/subscribers/s/rejections?countExcess=true"
+        assert rejection.path == "/api/v1/subscribers/s/rejections?expired=true"
         assert json.loads(rejection.body) == {"position": 1, "reason": "expired"}
         subscriber.stop()
         consuming.result(TIMEOUT)

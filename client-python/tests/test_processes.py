@@ -7,6 +7,7 @@ from urllib.request import ProxyHandler, build_opener
 import pytest
 from programs import SECONDS, Programs
 from support import FakeNode
+from test_consuming import write_message
 
 from sorcha_peer import Peer
 
@@ -79,15 +80,16 @@ def test_a_child_uses_an_inherited_peer_and_leaves_the_rest_to_its_parent(progra
 
 def test_a_child_does_not_keep_its_parents_connection_open(programs: Programs, fake: FakeNode) -> None:
     programs.write(f"""
-        peer = Peer(api={fake.url!r}, token="t")
-        with peer.topic("t").subscriber("s"):
-            if os.fork() == 0:
-                signal.pause()
+        messages = Peer(api={fake.url!r}, token="t").topic("t").messages(0)
+        next(messages)
+        if os.fork() != 0:
+            messages.close()
         signal.pause()
         """)
     with programs.start("program.py"):
         stream = fake.next()
         stream.begin()
+        write_message(stream, 1)
         stream.connection.settimeout(SECONDS)
         assert stream.connection.recv(1) == b""
 

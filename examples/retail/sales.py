@@ -40,7 +40,7 @@ class Sales:
 
     def store(self, message: Message) -> None:
         if message.missing or message.began_earlier:
-            report_gap()
+            print("sales: this hub may lack some sales; compare the table with the tills' receipts", file=sys.stderr)
         shop = message.origin.name
         if message.topic != f"sales.{shop}":
             raise Reject("published in another member's topic")
@@ -76,18 +76,14 @@ def open_postgresql(url: str, create: bool) -> Any:
     return db
 
 
-def report_gap(_: object = None) -> None:
-    print("sales: this hub may lack some sales; compare the table with the tills' receipts", file=sys.stderr)
-
-
 def end_program(error: Exception, message: Message, attempt: int) -> None:
     """Leaves the sale unacknowledged, so that the next start gets it again, with a new connection to the database."""
     raise SystemExit(f"sales: cannot store the message {message.id[:10]}: {error}")
 
 
 def consume(sales: Sales, peer: Peer) -> None:
-    subscriber = peer.topic("sales.*").subscriber("sales", after=0, count_excess_rejections=True)
-    subscriber.consume(sales.store, on_late=sales.store, on_gap=report_gap, on_error=end_program)
+    subscriber = peer.topic("sales.*").subscriber("sales", count_excess_rejections=True)
+    subscriber.consume(sales.store, on_late=sales.store, on_error=end_program)
 
 
 def main() -> None:

@@ -12,14 +12,14 @@ from typing import Any, Generic, Self, TypeVar
 from ._access import FilePath, Finder
 from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout, raise_unless_masking
 from ._consumer import Consumer, Handlers
+from ._cursor import Accept, Cursor
 from ._failures import AsyncReceiptFuture
-from ._feed import follow
 from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
 from ._options import FailurePolicy, Shared, Wait, select
 from ._outgoing import Payload, prepare, to_bytes
-from ._readers import AsyncReader, Source
+from ._readers import AsyncReader, Source, source_of
 from ._sigterm import is_terminating
-from ._subscription import Subscription
+from ._subscription import Start, Subscription
 from ._tables import ValueEntry, ValuesReceipt, ValueTable
 from ._values import TableRoutes, encode_changes, encode_snapshot
 
@@ -94,17 +94,26 @@ class AsyncPeer:
         after: int,
         *,
         after_hash: str | None = None,
+        envelopes: bool = False,
         on_gap: Callable[[Gap], object] | None = None,
         timeout: float | None = None,
     ) -> AsyncGenerator[Delivery, None]:
-        """Does what `AsyncTopic.messages` does, for all transactions."""
-        return AsyncReader(self._client.api, Source(follow(self._client.api, None, after, after_hash), on_gap, timeout))
+        """Does what `AsyncTopic.messages` does, for plain transactions. `envelopes` adds those that carry messages."""
+        cursor = Cursor(self._client.api, None, after, after_hash, envelopes=envelopes)
+        return AsyncReader(self._client.api, source_of(cursor, on_gap, timeout))
 
     def subscriber(
-        self, name: str, *, after: int | None = None, since: datetime | None = None, shared: Shared | None = None
+        self,
+        name: str,
+        *,
+        after: Start = None,
+        since: datetime | None = None,
+        shared: Shared | None = None,
+        envelopes: bool = False,
     ) -> "AsyncSubscriber[Delivery]":
-        """Does what `AsyncTopic.subscriber` does, for all transactions."""
-        return AsyncSubscriber(self._client, Subscription(self._client.api, name, None, after, since, shared))
+        """Does what `AsyncTopic.subscriber` does, for plain transactions. `envelopes` adds those that carry messages."""
+        subscription = Subscription(self._client.api, name, None, after, since, shared, envelopes=envelopes)
+        return AsyncSubscriber(self._client, subscription)
 
     async def request(self, method: str, path: str, json: object = None) -> Any:
         """Calls any other JSON route, such as `request("GET", "/health")`. Only a GET is retried."""
@@ -171,18 +180,19 @@ class AsyncTopic:
         after: int,
         *,
         after_id: str | None = None,
+        accept: Iterable[Accept] = (),
         on_gap: Callable[[Gap], object] | None = None,
         timeout: float | None = None,
     ) -> AsyncGenerator[Message, None]:
         """Yields the messages after a cursor that the application keeps, without an end. See `Topic.messages`."""
-        api = self._client.api
-        return AsyncReader(api, Source(follow(api, self._settings.selection, after, after_id), on_gap, timeout))
+        cursor = Cursor(self._client.api, self._settings.selection, after, after_id, accept)
+        return AsyncReader(self._client.api, source_of(cursor, on_gap, timeout))
 
     def subscriber(
         self,
         name: str,
         *,
-        after: int | None = None,
+        after: Start = None,
         since: datetime | None = None,
         shared: Shared | None = None,
         window: int | None = None,
@@ -226,7 +236,7 @@ class AsyncValues:
 
 
 class AsyncSubscriber(Generic[Item]):
-    """A named subscriber. An `async with` block connects it at once, so that a new name gets everything from then on."""
+    """A named subscriber. An `async with` block creates a new name at once, which fixes its start."""
 
     def __init__(self, client: Client, subscription: Subscription) -> None:
         """Use `AsyncTopic.subscriber` or `AsyncPeer.subscriber`."""
@@ -247,6 +257,7 @@ class AsyncSubscriber(Generic[Item]):
         *,
         on_late: Callable[[Item], object] | None = None,
         on_expired: Callable[[Item], object] | None = None,
+        on_retired: Callable[[Item], object] | None = None,
         on_gap: Callable[[Gap], object] | None = None,
         on_error: Callable[[Exception, Item, int], object] | None = None,
         on_failure: FailurePolicy | None = None,
@@ -256,7 +267,7 @@ class AsyncSubscriber(Generic[Item]):
         Each function may be a coroutine function. See `Subscriber.consume`.
         """
         policy = on_failure or FailurePolicy()
-        await self._consumer.run(Handlers(_call, handler, on_late, on_expired, on_gap, on_error, policy))
+        await self._consumer.run(Handlers(_call, handler, on_late, on_expired, on_retired, on_gap, on_error, policy))
 
     def stop(self) -> None:
         """Makes `consume` return after the running handler. The handler itself may call this."""

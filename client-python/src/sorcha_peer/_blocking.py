@@ -12,14 +12,14 @@ from typing import Any, Generic, Self, TypeVar
 from ._access import FilePath, Finder
 from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout, raise_unless_masking
 from ._consumer import Consumer, Handlers
+from ._cursor import Accept, Cursor
 from ._engine import Engine
 from ._errors import PeerError, closed
-from ._feed import follow
 from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
 from ._options import FailurePolicy, Shared, Wait, select
 from ._outgoing import Payload, prepare, to_bytes
-from ._readers import Reader, Source
-from ._subscription import Subscription
+from ._readers import Reader, Source, source_of
+from ._subscription import Start, Subscription
 from ._tables import ValueEntry, ValuesReceipt, ValueTable
 from ._threads import ReceiptFuture, SharedFuture, serve_handlers
 from ._values import TableRoutes, encode_changes, encode_snapshot
@@ -122,19 +122,29 @@ class Peer:
         after: int,
         *,
         after_hash: str | None = None,
+        envelopes: bool = False,
         on_gap: Callable[[Gap], object] | None = None,
         timeout: float | None = None,
     ) -> Generator[Delivery, None, None]:
-        """Does what `Topic.messages` does, for all transactions."""
+        """Does what `Topic.messages` does, for plain transactions. `envelopes` adds those that carry messages."""
         engine = self._engine()
-        return Reader(engine.loop, Source(follow(engine.client.api, None, after, after_hash), on_gap, timeout))
+        cursor = Cursor(engine.client.api, None, after, after_hash, envelopes=envelopes)
+        return Reader(engine.loop, source_of(cursor, on_gap, timeout))
 
     def subscriber(
-        self, name: str, *, after: int | None = None, since: datetime | None = None, shared: Shared | None = None
+        self,
+        name: str,
+        *,
+        after: Start = None,
+        since: datetime | None = None,
+        shared: Shared | None = None,
+        envelopes: bool = False,
     ) -> "Subscriber[Delivery]":
-        """Does what `Topic.subscriber` does, for all transactions."""
+        """Does what `Topic.subscriber` does, for plain transactions. `envelopes` adds those that carry messages."""
         engine = self._engine()
-        return Subscriber(engine, Subscription(engine.client.api, name, None, after, since, shared))
+        return Subscriber(
+            engine, Subscription(engine.client.api, name, None, after, since, shared, envelopes=envelopes)
+        )
 
     def request(self, method: str, path: str, json: object = None) -> Any:
         """Calls any other JSON route, such as `request("GET", "/health")`. Only a GET is retried."""
@@ -226,10 +236,14 @@ class Topic:
         after: int,
         *,
         after_id: str | None = None,
+        accept: Iterable[Accept] = (),
         on_gap: Callable[[Gap], object] | None = None,
         timeout: float | None = None,
     ) -> Generator[Message, None, None]:
-        """Yields the messages after a cursor that the application keeps, and then each new one, even late or expired.
+        """Yields the messages after a cursor that the application keeps, and then each new one.
+
+        It passes over expired messages and those of retired keys, with a warning. It yields late ones, whose `order`
+        is not `next`, because nothing else would keep them.
 
         It continues after restarts of the node. It raises `CURSOR_TOO_OLD` if later messages are gone; to accept that,
         continue after the error's `gap.through`.
@@ -237,19 +251,20 @@ class Topic:
         Args:
             after: The position of the last message that was handled, or 0 for the oldest.
             after_id: That message's ID. If the node has another one there, it refuses with `CURSOR_AHEAD`.
-            on_gap: Gets a gap that no message follows yet. The next message has it too.
+            accept: Also yields the messages that are `expired`, or whose key is `retired`.
+            on_gap: Learns that messages are or may be missing. The default logs a warning.
             timeout: Raises `TimeoutError` after a wait of this many seconds for the next message, whether the topic is
                 quiet or the node is away. The iterator stays usable, as it does after a cancelled or interrupted wait.
         """
         engine = self._peer._engine()
-        items = follow(engine.client.api, self._settings.selection, after, after_id)
-        return Reader(engine.loop, Source(items, on_gap, timeout))
+        cursor = Cursor(engine.client.api, self._settings.selection, after, after_id, accept)
+        return Reader(engine.loop, source_of(cursor, on_gap, timeout))
 
     def subscriber(
         self,
         name: str,
         *,
-        after: int | None = None,
+        after: Start = None,
         since: datetime | None = None,
         shared: Shared | None = None,
         window: int | None = None,
@@ -259,7 +274,7 @@ class Topic:
 
         Args:
             name: 1 to 64 of `a-z`, `0-9`, `.`, `_` and `-`.
-            after: Where a new name starts, such as 0 for the oldest message. By default it starts with the next one.
+            after: A cursor after which a new name starts, or `"newest"`. By default it starts with the oldest message.
             since: Starts a new name at the first message that reached the node at this time.
             shared: Shares the work with the other consumers of this name.
             window: How many messages may be unacknowledged, from the default of 256 to 16,384.
@@ -316,7 +331,7 @@ class Values:
 
 
 class Subscriber(Generic[Item]):
-    """A named subscriber. A `with` block connects it at once, so that a new name gets everything from then on."""
+    """A named subscriber. A `with` block creates a new name at once, which fixes its start."""
 
     def __init__(self, engine: Engine, subscription: Subscription) -> None:
         """Use `Topic.subscriber` or `Peer.subscriber`."""
@@ -340,22 +355,26 @@ class Subscriber(Generic[Item]):
         *,
         on_late: Callable[[Item], object] | None = None,
         on_expired: Callable[[Item], object] | None = None,
+        on_retired: Callable[[Item], object] | None = None,
         on_gap: Callable[[Gap], object] | None = None,
         on_error: Callable[[Exception, Item, int], object] | None = None,
         on_failure: FailurePolicy | None = None,
     ) -> None:
         """Calls the handler for each item on this thread, and acknowledges it afterwards, until `stop` is called.
 
-        It continues after restarts of the node and suspensions. It raises an error that retrying cannot solve, such as
-        `SUBSCRIBER_TAKEN`. Before it ends, also after Ctrl-C, it sends the last acknowledgements for up to 10 s.
+        It continues after restarts of the node, and waits while the subscriber is suspended. It raises an error that
+        retrying cannot solve, such as `SUBSCRIBER_TAKEN`. Before it ends, also after Ctrl-C, it sends the last
+        acknowledgements for up to 10 s.
 
         Args:
             handler: Raises `Reject` for an item that it can never use. After any other exception, the item is retried.
-            on_late: Handles the messages that come after newer ones. Without it they are rejected, and after an
-                operator's retry the handler gets them.
+            on_late: Handles the messages that come after newer ones. Without it the node sets them aside, and
+                after an operator's retry the handler gets them.
             on_expired: Handles the messages whose deadline has passed, which is checked before every attempt. Without
-                it they are rejected as `expired`.
-            on_gap: Learns that items are or may be missing. The default logs a warning. An exception ends the consumer.
+                it the node only counts them.
+            on_retired: Handles the messages whose key had been replaced or removed. Without it the node sets them aside.
+            on_gap: Learns that items are or may be missing, and accepts that. An exception ends the consumer. Without
+                it, gaps are logged, and a loss of the subscriber's own items suspends it until an operator resumes it.
             on_error: Gets each failure of a handler, with the item and the number of the attempt. The default logs a
                 warning. An exception ends the consumer.
             on_failure: Says how often and how soon to retry.
@@ -364,7 +383,7 @@ class Subscriber(Generic[Item]):
         serve_handlers(
             self._loop,
             lambda call: self._consumer.run(
-                Handlers(call, handler, on_late, on_expired, on_gap, on_error, policy, is_blocking=True)
+                Handlers(call, handler, on_late, on_expired, on_retired, on_gap, on_error, policy, is_blocking=True)
             ),
         )
 

@@ -9,10 +9,10 @@ from itertools import islice, takewhile
 from typing import Any
 
 from ._acknowledgements import Acknowledgements
-from ._api import log
+from ._api import log, pause_after, unless
 from ._errors import PeerError, Reject
 from ._feed import Feed, Row
-from ._models import Delivery, Gap, Message
+from ._models import Delivery, Gap, Message, is_expired
 from ._options import FailurePolicy, retry_delay
 from ._subscription import Subscription
 
@@ -35,10 +35,23 @@ class Handlers:
     on_item: Callable[[Any], object]
     on_late: Callable[[Any], object] | None
     on_expired: Callable[[Any], object] | None
+    on_retired: Callable[[Any], object] | None
     on_gap: Callable[[Gap], object] | None
     on_error: Callable[[Exception, Any, int], object] | None
     policy: FailurePolicy
     is_blocking: bool = False
+
+    @property
+    def accept(self) -> list[str]:
+        """The node withholds what has no handler."""
+        kinds = {"expired": self.on_expired, "late": self.on_late, "retired": self.on_retired, "loss": self.on_gap}
+        return [kind for kind, handler in kinds.items() if handler]
+
+    def choose(self, message: Message) -> Callable[[Any], object]:
+        """Without its own handler, a late or retired message comes only when an operator retries it."""
+        if message.key_status == "retired" and self.on_retired:
+            return self.on_retired
+        return self.on_late if message.order != "next" and self.on_late else self.on_item
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +82,7 @@ class Consumer:
         self._acknowledgements = Acknowledgements(subscription, self._end_with)
         self._feed: Feed | None = None
         self._was_connected = False
+        self._is_suspended = False
         self._reconnects = 0
         self._failures: dict[str, _Failure] = {}
         self._consecutive_rejections = 0
@@ -80,13 +94,15 @@ class Consumer:
 
     async def connect(self) -> None:
         """Returns once the node knows the subscriber."""
+
+        async def create() -> None:
+            # The handlers are not known yet, so the node must set nothing aside.
+            feed = await self.subscription.open(not self._was_connected, ["expired", "late", "retired"])
+            feed.close()
+
         if self._work is None:
-            self._connected.add(self)
-            try:
-                await self._open(time.monotonic() + self.subscription.api.patience)
-            except BaseException:
-                self._connected.discard(self)
-                raise
+            await unless("SUBSCRIBER_SUSPENDED", self.subscription.api.retry(create))
+            self._was_connected = True
 
     async def run(self, handlers: Handlers) -> None:
         """Returns after `stop`, or raises the error that has ended the consumer."""
@@ -137,24 +153,29 @@ class Consumer:
             self._feed.close()
         self._feed = None
 
-    async def _open(self, deadline: float | None = None) -> Feed:
+    async def _open(self, handlers: Handlers) -> Feed:
         while self._feed is None:
             try:
-                self._feed = await self.subscription.open(is_first=not self._was_connected)
-                self._was_connected = True
+                self._feed = await self.subscription.open(not self._was_connected, handlers.accept)
+                self._was_connected, self._is_suspended = True, False
             except PeerError as error:
-                if deadline is not None and time.monotonic() > deadline:
-                    raise
                 await self._recover(error)
         return self._feed
 
     async def _recover(self, error: PeerError) -> None:
-        self._reconnects += 1
-        await self.subscription.recover(error, self._reconnects - 1)
+        """Returns when it is time to open a new stream after this error, or raises it if that would not help."""
+        failures, self._reconnects = self._reconnects, self._reconnects + 1
+        if error.code == "SUBSCRIBER_SUSPENDED":
+            if not self._is_suspended:
+                self._is_suspended = True
+                self._warn(f"waits for 'sorcha-peer subscribers resume {self.subscription.name}': {error.detail!r}")
+            await asyncio.sleep(pause_after(error, failures))
+        elif error.code != "SUBSCRIBER_MOVED":
+            await self.subscription.api.back_off(error, failures)
 
     async def _consume_streams(self, handlers: Handlers) -> None:
         while not self._is_stopping:
-            feed = await self._open()
+            feed = await self._open(handlers)
             try:
                 await self._consume(feed, handlers)
             except PeerError as error:
@@ -162,7 +183,9 @@ class Consumer:
                 if error.code == "SUBSCRIBER_MOVED":
                     self._failures.clear()
                 if not self._is_stopping:
-                    await self._recover(error)
+                    # The next stream resumes a subscriber that accepts the loss, or is refused in its turn.
+                    if error.code != "SUBSCRIBER_SUSPENDED" or not handlers.on_gap:
+                        await self._recover(error)
                     # Otherwise the new stream would repeat items whose acknowledgements are still on their way.
                     await self._acknowledgements.wait()
 
@@ -180,6 +203,7 @@ class Consumer:
                 await self._deliver(feed, row, handlers)
             elif gap := feed.take_gap():
                 await self._report_gap(gap, handlers)
+                await self.subscription.confirm(gap)
             elif feed.end and not feed.rows:
                 raise feed.end
             else:
@@ -218,7 +242,8 @@ class Consumer:
         item = row.item
         if self.subscription.shared or not isinstance(item, Message) or row.id in self._failures:
             return False
-        return item.order == "next" and not item.gap and not item.missing and not _is_expired(item)
+        is_plain = item.order == "next" and item.key_status != "retired"
+        return is_plain and not item.gap and not item.missing and not is_expired(item)
 
     async def _deliver_run(self, feed: Feed, handlers: Handlers) -> None:
         rows = list(takewhile(self._is_ordinary, islice(feed.rows.values(), _MAX_RUN_MESSAGES)))
@@ -227,7 +252,7 @@ class Consumer:
         def handle_rows() -> object:
             end = time.monotonic() + _MAX_RUN_SECONDS
             for row in rows:
-                if _is_expired(row.item):
+                if is_expired(row.item):
                     break
                 if inspect.iscoroutine(result := handlers.on_item(row.item)):
                     return result
@@ -283,15 +308,13 @@ class Consumer:
         if isinstance(item, Message):
             if item.missing and row.id not in self._failures:
                 self._warn(f"lacks messages of {item.topic} before {row.id[:10]}: {item.missing}")
-            if _is_expired(item):
+            if is_expired(item):
                 if not handlers.on_expired:
-                    return await self._reject(row, Reject("expired"), count_excess=True)
+                    return await self._record(self.subscription.report_expired(row), f"skipped {row.id[:10]}: expired")
                 handler = handlers.on_expired
                 item = row.item = replace(item, expired=True)
-            elif item.order != "next" and handlers.on_late:
-                handler = handlers.on_late
-            elif item.order != "next" and not item.retry:  # An operator who retries it wants it handled.
-                return await self._reject(row, Reject(f"{item.order}: newer messages were delivered before it"))
+            else:
+                handler = handlers.choose(item)
         try:
             await self._call(handlers, handler, item)
         except _ApplicationError as failed:
@@ -334,14 +357,18 @@ class Consumer:
             await self._call(handlers, ask, handlers.policy.counts)
         return all(answers)
 
-    async def _reject(self, row: Row, error: Exception, count_excess: bool = False) -> bool:
-        """Returns whether the node has recorded the rejection. A consumer that is stopping waits only briefly."""
+    async def _reject(self, row: Row, error: Exception) -> bool:
+        reason = _reason(error)
+        return await self._record(self.subscription.reject(row, reason), f"rejected {row.id[:10]}: {reason!r}")
+
+    async def _record(self, request: Awaitable[None], warning: str) -> bool:
+        """Returns whether the node has recorded an unhandled item. A consumer that is stopping waits only briefly."""
         try:
             async with asyncio.timeout(_CLOSE_TIMEOUT_SECONDS if self._is_stopping else None):
-                await self.subscription.reject(row, _reason(error), count_excess)
+                await request
         except TimeoutError:
             return False
-        self._warn(f"rejected {row.id[:10]}: {_reason(error)!r}")
+        self._warn(warning)
         return True
 
     async def _postpone(self, feed: Feed, row: Row) -> None:
@@ -386,13 +413,6 @@ class Consumer:
 
     def _warn(self, text: str, error: Exception | None = None) -> None:
         log.warning("the subscriber %s %s", self.subscription.name, text, exc_info=error)
-
-
-def _is_expired(item: Message | Delivery) -> bool:
-    """The node's verdict is not enough, because a message may have waited here since then."""
-    if not isinstance(item, Message):
-        return False
-    return item.expired or (item.expires_at is not None and time.time() >= item.expires_at)
 
 
 def _was_moved(feed: Feed) -> bool:

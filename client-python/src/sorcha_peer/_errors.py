@@ -10,7 +10,7 @@ class PeerError(Exception):
     """A refusal by the node, or its silence."""
 
     code: str
-    """An error code of the API, `HTTP_502` or the like from a proxy, `UNREACHABLE`, or `CLOSED` after `close`."""
+    """An error code of the API, `HTTP_502` or the like from a proxy, `UNREACHABLE`, `NODE_TOO_OLD`, or `CLOSED`."""
     status: int
     """The HTTP status, or 0 if there was no response."""
     detail: str
@@ -64,6 +64,14 @@ def unreachable(what: str, cause: object) -> PeerError:
 
 def bad_response(detail: str) -> PeerError:
     return PeerError("HTTP_502", 502, detail)
+
+
+def too_old() -> PeerError:
+    detail = (
+        "the node is older than 0.6.0, and would deliver expired messages and those of retired keys; "
+        "upgrade it (or let its proxy pass the header Sorcha-Version)"
+    )
+    return PeerError("NODE_TOO_OLD", 426, detail)
 
 
 def closed() -> PeerError:

@@ -14,11 +14,15 @@ class Event(NamedTuple):
 
 
 class EventParser:
-    """Reads server-sent events, and the raw payload that follows a line `bytes: N`."""
+    """Reads server-sent events, and the raw payload that follows a line `bytes: N`.
+
+    An ID without data becomes an event `progress`, whose data is that ID.
+    """
 
     def __init__(self) -> None:
         self._buffer = bytearray()
         self._type = b"message"
+        self._id: bytes | None = None
         self._data: bytes | None = None
         self._payload: bytes | None = None
         self._payload_length: int | None = None
@@ -50,7 +54,9 @@ class EventParser:
     def _read_line(self, line: bytes) -> Event | None:
         if not line:
             event = None if self._data is None else Event(self._type, self._data, self._payload)
-            self._type, self._data, self._payload = b"message", None, None
+            if event is None and self._id:
+                event = Event(b"progress", self._id, None)
+            self._type, self._id, self._data, self._payload = b"message", None, None, None
             return event
         name, _, value = line.partition(b":")
         value = value.removeprefix(b" ")
@@ -60,6 +66,8 @@ class EventParser:
                 raise ValueError(f"an event has more than {_MAX_LINE_BYTES} bytes")
         elif name == b"event":
             self._type = value
+        elif name == b"id":
+            self._id = value
         elif name == b"bytes":
             if not value.isdigit() or int(value) > _MAX_PAYLOAD_BYTES:
                 raise ValueError("a payload has an invalid length")

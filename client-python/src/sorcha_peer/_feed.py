@@ -5,17 +5,15 @@ import json
 import struct
 import time
 from collections import OrderedDict
-from collections.abc import AsyncGenerator
 from contextlib import aclosing, suppress
 from dataclasses import dataclass, replace
-from itertools import islice
 from typing import Any, Self
 from urllib.parse import urlencode
 
 import aiohttp
 
 from ._api import Api, unless
-from ._errors import PeerError, from_body, unreachable
+from ._errors import PeerError, from_body, too_old, unreachable
 from ._events import Event, EventParser
 from ._models import Delivery, Gap, Message, parse_delivery, parse_gap, parse_message
 from ._options import Selection
@@ -38,15 +36,20 @@ class Row:
     rewound_at_millis: int
     announced_at: float
     """When it arrived or its timeout was restarted, by `time.monotonic()`."""
+    withheld: str = ""
+    """Why a reader with its own cursor gets only this notice of a message."""
 
 
 class Feed:
     """Queues the announced rows, and loads the bytes of transactions on demand."""
 
-    def __init__(self, api: Api, response: aiohttp.ClientResponse) -> None:
+    def __init__(self, api: Api, response: aiohttp.ClientResponse, envelopes: bool) -> None:
         self.rows: OrderedDict[int, Row] = OrderedDict()
         self.end: PeerError | None = None
+        self.progress = 0
+        """The node has nothing to send through this cursor, beyond the queued rows."""
         self._api = api
+        self._envelopes = envelopes
         self._response = response
         self._queued_bytes = 0
         self._page: dict[int, bytes | None] = {}
@@ -58,11 +61,15 @@ class Feed:
     @classmethod
     async def open(cls, api: Api, selection: Selection | None, query: dict[str, Any]) -> Self:
         """Opens a stream of the selected messages, or else of transactions."""
-        query = {name: value for name, value in query.items() if value is not None} | {"gaps": "true"}
+        query = {name: value for name, value in query.items() if value not in (None, "")} | {"gaps": "true"}
         if selection:
             query |= {"topics": ",".join(selection.terms), "strangers": json.dumps(selection.strangers), "raw": "true"}
         path = f"/{'messages' if selection else 'transactions'}/stream?{urlencode(query)}"
-        return cls(api, await api.open("GET", path, is_stream=True))
+        response = await api.open("GET", path, is_stream=True)
+        if "Sorcha-Version" not in response.headers:
+            response.close()
+            raise too_old()
+        return cls(api, response, "envelopes" in query)
 
     def close(self, cause: object = "the client closed it") -> None:
         self._finish(cause)
@@ -103,7 +110,7 @@ class Feed:
 
     async def _load_page(self, first: int) -> dict[int, bytes | None]:
         limit = min(_MAX_PAGE_ROWS, max([first, *self.rows]) - first + 1)
-        path = f"/transactions/batch?after={first - 1}&limit={limit}"
+        path = f"/transactions/batch?after={first - 1}&limit={limit}{'&envelopes=true' if self._envelopes else ''}"
         try:
             body = await self._api.retry(lambda: self._api.read("GET", path))
         except PeerError as error:
@@ -145,6 +152,10 @@ class Feed:
             if row.item.gap:
                 self._gap = None
             self.put(row)
+        elif event.type == b"withheld":
+            self.put(_parse_row(event._replace(payload=b"")))
+        elif event.type == b"progress":
+            self.progress = int(event.data)
         elif event.type == b"gap":
             self._gap = parse_gap(json.loads(event.data))
         elif event.type == b"lagged":
@@ -157,36 +168,6 @@ class Feed:
     def _finish(self, cause: object) -> None:
         self.end = self.end or unreachable("the stream ended", cause)
         self._changed.set()
-
-
-async def follow(api: Api, selection: Selection | None, after: int, after_id: str | None) -> AsyncGenerator[Any, None]:
-    """Yields lists of the items after a cursor, and each gap that no item follows yet. It reconnects after the last."""
-    failures = 0
-    while True:
-        feed = None
-        try:
-            feed = await Feed.open(api, selection, {"after": after, "afterId" if selection else "afterHash": after_id})
-            while True:
-                if feed.rows:
-                    # Messages are in memory already, whereas transactions must be loaded.
-                    rows = list(islice(feed.rows.values(), _MAX_PAGE_ROWS if selection else 1))
-                    items = [await feed.load(row) for row in rows]
-                    for row in rows:
-                        feed.remove(row)
-                    after, after_id, failures = rows[-1].sequence, rows[-1].id, 0
-                    yield items
-                elif gap := feed.take_gap():
-                    yield gap
-                elif feed.end:
-                    raise feed.end
-                else:
-                    await feed.wait()
-        except PeerError as error:
-            await api.back_off(error, failures)
-            failures += 1
-        finally:
-            if feed:
-                feed.close()
 
 
 async def find_transaction(api: Api, hash: str) -> bytes | None:
@@ -202,7 +183,7 @@ def _parse_row(event: Event) -> Row:
     if event.payload is None:
         raise ValueError("a message has no raw payload")
     message = parse_message(members, event.payload)
-    return Row(message.position, message.id, message, rewound_at, time.monotonic())
+    return Row(message.position, message.id, message, rewound_at, time.monotonic(), members.get("withheld", ""))
 
 
 def _size(row: Row | None) -> int:

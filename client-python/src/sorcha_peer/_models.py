@@ -1,6 +1,7 @@
 """What the node delivers and confirms. Times are Unix seconds, like those of `time.time()`."""
 
 import json
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Literal
@@ -52,8 +53,11 @@ class Message:
     """64 hex digits, which are the same on every node and in every repetition."""
     position: int = 0
     """The cursor after this message. It rises, may skip numbers, and belongs to one node."""
-    key_status: Literal["valid", "retired", "unknown"] = "unknown"
-    """Whether the signing key was admitted when the message reached the node."""
+    key_status: Literal["valid", "former", "retired", "unknown"] = "unknown"
+    """Whether the signing key was admitted when the message reached the node.
+
+    It is `former` if the message was signed before the key's retirement, and the node got it while catching up.
+    """
     epoch: str = ""
     number: int = 0
     order: Literal["next", "late", "reused"] = "next"
@@ -84,7 +88,7 @@ class Message:
     expires_at: float | None = None
     """Its deadline, if it has one."""
     expired: bool = False
-    """Whether it had expired when it was delivered. In your own loop, also compare `expires_at` with the clock."""
+    """Whether it had expired when it was delivered. Only a reader that accepts expired messages gets those."""
 
     @property
     def text(self) -> str:
@@ -146,6 +150,13 @@ class TransactionReceipt:
     nodes: tuple[str, ...] = ()
 
 
+def is_expired(item: Message | Delivery) -> bool:
+    """The node's verdict is not enough, because a message may have waited here since then."""
+    if not isinstance(item, Message):
+        return False
+    return item.expired or (item.expires_at is not None and time.time() >= item.expires_at)
+
+
 def parse_gap(value: Any) -> Gap | None:
     try:
         return Gap(value["after"], value["through"], value["cause"]) if value else None
@@ -165,7 +176,7 @@ def parse_message(event: dict[str, Any], payload: bytes) -> Message:
         headers=event.get("headers", {}),
         id=event["id"],
         position=event["position"],
-        key_status=key_status if key_status in ("valid", "retired") else "unknown",
+        key_status=key_status if key_status in ("valid", "former", "retired") else "unknown",
         epoch=event["epoch"],
         number=event["number"],
         order=order,

@@ -13,6 +13,7 @@ from contextlib import suppress
 from typing import Any
 
 from ._api import Api, log
+from ._cursor import Cursor
 from ._errors import PeerError, cancelled
 from ._models import Gap
 from ._threads import Job, LoopThread
@@ -22,18 +23,23 @@ class Source:
     """Keeps what `follow` or `watch` has yielded until the application takes it."""
 
     def __init__(
-        self, items: AsyncGenerator[Any, None], on_gap: Callable[[Gap], object] | None, timeout: float | None
+        self,
+        items: AsyncGenerator[list[Any], None],
+        on_gap: Callable[[Gap], object] | None,
+        timeout: float | None,
+        admit: Callable[[Any], Any] = lambda item: item,
     ) -> None:
+        """`admit` returns what the application gets for an item, or None for nothing."""
         if timeout is not None and not timeout >= 0:
             raise ValueError(f"timeout: {timeout} (expected: 0 or more seconds, or None)")
         self.ready: deque[Any] = deque()
         self.on_gap = on_gap or _log_gap
+        self.admit = admit
         self._items = items
         self._timeout = None if timeout == float("inf") else timeout
 
     async def read(self) -> None:
-        item = await anext(self._items)
-        self.ready.extend([item] if isinstance(item, Gap) else item)
+        self.ready.extend(await anext(self._items))
 
     async def close(self) -> None:
         # A read that is still running has been cancelled, which closes the generator.
@@ -45,6 +51,10 @@ class Source:
 
     def timed_out(self) -> TimeoutError:
         return TimeoutError(f"nothing has arrived for {self._timeout} s")
+
+
+def source_of(cursor: Cursor, on_gap: Callable[[Gap], object] | None, timeout: float | None) -> Source:
+    return Source(cursor.follow(), on_gap, timeout, cursor.admit)
 
 
 class Reader(Generator[Any, None, None]):
@@ -61,7 +71,8 @@ class Reader(Generator[Any, None, None]):
             if not source.ready:
                 self._wait(source.time_left(start))
             elif not isinstance(item := source.ready.popleft(), Gap):
-                return item
+                if (admitted := source.admit(item)) is not None:
+                    return admitted
             else:
                 try:
                     source.on_gap(item)
@@ -112,7 +123,8 @@ class AsyncReader(AsyncGenerator[Any, None]):
             if not source.ready:
                 await self._wait(source.time_left(start))
             elif not isinstance(item := source.ready.popleft(), Gap):
-                return item
+                if (admitted := source.admit(item)) is not None:
+                    return admitted
             else:
                 try:
                     if inspect.isawaitable(result := source.on_gap(item)):

@@ -1,18 +1,21 @@
 """The requests of a named subscriber."""
 
-import asyncio
 import json
 import math
 import re
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
+from typing import Any, Literal
 
-from ._api import Api, log, pause_after, unless
+from ._api import Api, unless
 from ._errors import PeerError
 from ._feed import Feed, Row
+from ._models import Gap
 from ._options import Selection, Shared, require_range
+
+Start = int | Literal["newest"] | None
 
 _NAME = re.compile(r"(?!\.+\Z)[a-z0-9._-]{1,64}")
 
@@ -23,44 +26,38 @@ class Subscription:
     name: str
     selection: Selection | None
     """The messages to read, or None for transactions."""
-    after: int | None
+    after: Start
     since: datetime | None
     shared: Shared | None
     window: int | None = None
     count_excess_rejections: bool = False
+    envelopes: bool = False
 
     def __post_init__(self) -> None:
         if not _NAME.fullmatch(self.name):
             raise PeerError(
                 "BAD_SUBSCRIBER", 400, f"name: {self.name!r} (expected: 1 to 64 of a-z, 0-9, '.', '_', '-')"
             )
+        if isinstance(self.after, str) and self.after != "newest":
+            raise ValueError(f"after: {self.after!r} (expected: a cursor, or 'newest')")
         if self.window is not None:
             require_range("window", self.window, 256, 16_384)
 
-    async def open(self, is_first: bool) -> Feed:
-        if not is_first and self.after is None:
-            # Otherwise a subscriber that the node has lost would silently start again at the newest item.
+    async def open(self, is_first: bool, accept: list[str]) -> Feed:
+        if not is_first and not isinstance(self.after, int):
+            # Otherwise a subscriber that the node has lost would silently start again in another place.
             await self._require_known()
         since = None if self.since is None else round(self.since.timestamp() * 1000)
-        query: dict[str, Any] = {"subscriber": self.name, "after": self.after, "since": since}
+        # A node that is too old for this client must not create the name at its newest item.
+        after = 0 if self.after is None and since is None else self.after
+        query: dict[str, Any] = {"subscriber": self.name, "after": after, "since": since, "accept": ",".join(accept)}
+        query["countExcess"] = "true" if self.count_excess_rejections else None
+        query["envelopes"] = "true" if self.envelopes else None
         if self.shared:
             query |= {"shared": "true", "prefetch": self.shared.prefetch, "ackSeconds": self.shared.ack_seconds}
         else:
             query["window"] = self.window
         return await Feed.open(self.api, self.selection, query)
-
-    async def recover(self, error: PeerError, failures: int) -> None:
-        """Returns when it is time to open a new stream after this error, or raises it if that would not help."""
-        if error.code == "SUBSCRIBER_MOVED":
-            return
-        if error.code != "SUBSCRIBER_SUSPENDED":
-            await self.api.back_off(error, failures)
-            return
-        log.warning("resuming after %r", str(error))
-        if await unless("MISSING_RIGHT", self._post_until_done("resume", {})) is None:
-            raise error
-        if failures:
-            await asyncio.sleep(pause_after(error, failures))
 
     async def acknowledge(self, sequences: list[int], rewound_at_millis: int) -> None:
         """Makes one attempt. After a restart or a rewind, the node ignores it and repeats the items."""
@@ -68,18 +65,28 @@ class Subscription:
         document: dict[str, object] = {"sequences": sequences} if self.shared else {"sequence": highest}
         await unless("NOT_SENT", self._post(f"ack?rewoundAt={rewound_at_millis}", document))
 
-    async def reject(self, row: Row, reason: str, count_excess: bool) -> None:
+    async def reject(self, row: Row, reason: str) -> None:
         """Lets the node keep an item, with a verdict if it is a transaction and the token may give one."""
         try:
             verdict = {"hash": row.id, "accepted": False, "reason": reason}
             if self.selection or not await unless(
                 "MISSING_RIGHT", self._post_until_done("verdicts?gaveUp=true", verdict)
             ):
-                action = "rejections?countExcess=true" if count_excess or self.count_excess_rejections else "rejections"
+                action = "rejections?countExcess=true" if self.count_excess_rejections else "rejections"
                 await self._post_until_done(action, {"position": row.sequence, "reason": reason})
         except PeerError as error:
             if error.code != "NOT_FOUND":  # What the node no longer has cannot be rejected.
                 raise
+
+    async def report_expired(self, row: Row) -> None:
+        """Lets the node count a message whose deadline has passed since it was sent."""
+        document = {"position": row.sequence, "reason": "expired"}
+        await unless("NOT_FOUND", self._post_until_done("rejections?expired=true", document))
+
+    async def confirm(self, gap: Gap) -> None:
+        """Lets the cursor pass what the node has withheld at a gap. After a failure, the next item does that."""
+        with suppress(PeerError):
+            await self._post("ack", {"gap": gap.through})
 
     async def report_failure(self, row: Row, reason: str) -> bool:
         """Tells operators about a handler's error, in one attempt. Returns False if they have skipped the item."""

@@ -173,7 +173,7 @@ final class ApplicationsPageIT {
 
       call(api, "DELETE", "/subscribers/till");
       assertEndsWithRemoval(consumer);
-      assertThatOldAndForgedPricesAreNotApplied();
+      assertThatOldPricesAreNotApplied();
     }
   }
 
@@ -198,7 +198,7 @@ final class ApplicationsPageIT {
   }
 
   /** Gives the handler variants of the first message. Only the last one may restore its price. */
-  private void assertThatOldAndForgedPricesAreNotApplied() throws Exception {
+  private void assertThatOldPricesAreNotApplied() throws Exception {
     String variants =
         """
         from dataclasses import replace
@@ -206,7 +206,6 @@ final class ApplicationsPageIT {
         old = next(Peer("peer-data").topic("all.prices").messages(0))
         for change in [
             {"id": "another", "key": "change-1"},
-            {"key_status": "retired"},
             {"order": "late"},
             {"order": "reused"},
             {"began_earlier": True},
@@ -220,7 +219,6 @@ final class ApplicationsPageIT {
     assertThat(python("-c", variants))
         .containsExactly(
             "250 None",
-            "250 signed with a retired key",
             "250 a newer price may have been applied",
             "250 a newer price may have been applied",
             "older prices may be missing",
