@@ -55,12 +55,25 @@ export class Api {
     return body(await this.open("GET", path, { signal }), signal);
   }
 
-  /** Returns a page of deliveries, and the gap before its first one. */
-  async page(path: string, signal?: AbortSignal): Promise<{ bytes: Buffer; gap: Gap | undefined }> {
-    const answer = await this.open("GET", path, { signal });
+  /** Returns a page of deliveries, the gap before its first one, and a cursor if the node has passed envelopes behind it. */
+  async page(path: string, signal?: AbortSignal): Promise<{ bytes: Buffer; gap: Gap | undefined; next: number }> {
+    const answer = await this.openDeliveries(path, { signal });
     const header = answer.headers["sorcha-gap"];
     const gap = typeof header === "string" ? gapOf(JSON.parse(header)) : undefined;
-    return { bytes: await body(answer, signal), gap };
+    return { bytes: await body(answer, signal), gap, next: Number(answer.headers["sorcha-next"] ?? 0) };
+  }
+
+  /** Opens a response with deliveries, unless the node would not withhold those that are unsafe. */
+  async openDeliveries(path: string, options: RequestOptions): Promise<IncomingMessage> {
+    const answer = await this.open("GET", path, options);
+    if (answer.headers["sorcha-version"] === undefined) {
+      answer.destroy();
+      const detail =
+        "the node is older than 0.6.0, and would deliver expired messages and those of retired keys; " +
+        "upgrade it (or let its proxy pass the header Sorcha-Version)";
+      throw PeerError.of({ code: "NODE_TOO_OLD", detail }, 426);
+    }
+    return answer;
   }
 
   /** Returns the bytes of a transaction, or null if neither the node nor a linked peer has them. */

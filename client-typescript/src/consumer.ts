@@ -1,12 +1,13 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { inspect } from "node:util";
 import { Acknowledgements } from "./acknowledgements.js";
-import { type Delivery, isEnvelope } from "./deliveries.js";
+import type { Delivery } from "./deliveries.js";
 import type { FailurePolicy } from "./failure-policy.js";
 import type { Feed, Row } from "./feed.js";
 import { type Gap, isSameGap } from "./gap.js";
+import { shortId, warnOfConsumer } from "./log.js";
 import { abortable, type CallOptions, onAbort } from "./signals.js";
-import type { StartOptions, Subscription } from "./subscription.js";
+import type { ReadOptions, Subscription } from "./subscription.js";
 
 /** How long a closing consumer tries to send its last acknowledgements. */
 const CLOSE_TIMEOUT_MILLIS = 10_000;
@@ -20,31 +21,19 @@ const MAX_FAILURES = 4_096;
 /** Handles one delivery, and may return a promise. `signal` aborts when the consumer is closing. */
 export type Handler = (delivery: Delivery, context: { readonly signal: AbortSignal }) => unknown;
 
-export interface ConsumeOptions extends StartOptions {
+export interface ConsumeOptions extends ReadOptions {
   /** Closes the consumer. */
   signal?: AbortSignal | undefined;
-  /**
-   * Called before the first delivery after a gap, and without waiting for one. If it throws, the consumer
-   * ends. The default logs a warning.
-   */
-  onGap?: (gap: Gap) => unknown;
   /** Called each time the handler throws. If it throws, the consumer ends. The default logs a warning. */
   onError?: (error: unknown, delivery: Delivery, attempt: number) => unknown;
   /** Gets the error that ends the consumer, unless `await()` throws it. By default it is an unhandled rejection. */
   onFatalError?: (error: unknown) => unknown;
-  /** Acknowledges the transactions that carry the messages of topics, without passing them to the handler. */
+  /** Has no effect, because envelopes come only with `withEnvelopes`. */
   withoutEnvelopes?: boolean;
 }
 
-/** Rejects a delivery at once, whatever the policy is. */
-export class Unwanted extends Error {}
-
-/** Rejects an expired message. The node only counts those beyond their origin's share, so they stop no subscriber. */
-export class Expired extends Unwanted {
-  constructor() {
-    super("expired");
-  }
-}
+/** Passes over a message whose deadline has passed, whatever the policy is. The node only counts it. */
+export class Expired extends Error {}
 
 interface Failure {
   readonly attempts: number;
@@ -106,7 +95,7 @@ export class Consumer {
     this.#finished = this.#run();
   }
 
-  /** Waits until the node knows the subscriber, or the consumer has ended. A new name gets everything after that. */
+  /** Waits until the node knows the subscriber, or the consumer has ended. That fixes a new name's start. */
   async ready({ signal }: CallOptions = {}): Promise<void> {
     await abortable(Promise.race([this.#connected, this.#finished]), signal);
     this.#throwIfEnded();
@@ -163,7 +152,7 @@ export class Consumer {
           if (feed?.end?.code === "SUBSCRIBER_MOVED") {
             this.#failures.clear();
           }
-          await this.#subscription.recover(failure, this.#reconnects++, signal);
+          await this.#subscription.recover(failure, this.#reconnects++, this.#options, signal);
           // Otherwise the new stream would repeat deliveries whose acknowledgements are still on their way.
           await abortable(Promise.all(this.#unsaved.values()), signal);
         }
@@ -319,9 +308,6 @@ export class Consumer {
         if (delivery.gap && attempt === 1 && !isSameGap(delivery.gap, this.#reportedGap)) {
           await this.#reportGap(delivery.gap);
         }
-        if (this.#options.withoutEnvelopes && isEnvelope(delivery)) {
-          return true;
-        }
         try {
           await this.#handler(delivery, { signal });
           this.#rejections = 0;
@@ -329,9 +315,9 @@ export class Consumer {
         } catch (error) {
           // A handler that gives up because the consumer is closing has not failed.
           signal.throwIfAborted();
-          if (error instanceof Unwanted) {
-            await this.#reject(delivery, error);
-            this.#warn(`rejected ${nameOf(delivery)} as ${error.message}`);
+          if (error instanceof Expired) {
+            await this.#subscription.reportExpired(delivery, signal);
+            this.#warn(`skipped ${nameOf(delivery)} as expired`);
             return true;
           }
           return await this.#followPolicy(error, delivery, attempt);
@@ -349,13 +335,13 @@ export class Consumer {
 
   /** Reports a gap that no message follows yet. */
   async #handleGap(gap: Gap): Promise<void> {
-    if (isSameGap(gap, this.#reportedGap)) {
-      return;
-    }
-    this.#reportedGap = gap;
     this.#current = gap;
     try {
-      await this.#caller.run(gap, () => this.#reportGap(gap));
+      if (!isSameGap(gap, this.#reportedGap)) {
+        this.#reportedGap = gap;
+        await this.#caller.run(gap, () => this.#reportGap(gap));
+      }
+      await this.#subscription.confirm(gap, this.#stop.signal);
     } catch (failure) {
       this.#fail(failure);
     } finally {
@@ -399,7 +385,7 @@ export class Consumer {
   }
 
   #reject(delivery: Delivery, error: unknown): Promise<void> {
-    return this.#subscription.reject(delivery, reasonOf(error), error instanceof Expired, this.#stop.signal);
+    return this.#subscription.reject(delivery, reasonOf(error), this.#stop.signal);
   }
 
   #acknowledge(sequence: number, rewoundAt: number): void {
@@ -429,19 +415,8 @@ export class Consumer {
   }
 
   #warn(text: string): void {
-    warn(this.#subscription.name, text);
+    warnOfConsumer(this.#subscription.name, text);
   }
-}
-
-export function warn(subscriber: string, text: string): void {
-  // JSON leaves some characters that control a terminal or the direction of text.
-  const plain = text.replace(/[\p{Cc}\p{Cf}]/gu, (it) => `\\u{${it.codePointAt(0)?.toString(16)}}`);
-  console.warn(`sorcha-peer-client: the consumer ${JSON.stringify(subscriber)} ${plain}`);
-}
-
-/** Returns the short ID of a message, which commands and the dashboard show too. */
-export function shortId(id: string): string {
-  return id.slice(0, 10);
 }
 
 function nameOf(delivery: Delivery): string {

@@ -22,7 +22,7 @@ export class PeerError extends Error {
   notSent = false;
 
   /**
-   * @param code error code of the API, `HTTP_502` and the like for the answer of a proxy, or `UNREACHABLE`
+   * @param code error code of the API, `HTTP_502` and the like for the answer of a proxy, `UNREACHABLE` or `NODE_TOO_OLD`
    * @param status HTTP status; 0 without an answer
    * @param retryAfterMillis pause that the node asks for
    */

@@ -10,13 +10,17 @@ export interface ServerEvent {
   readonly payload?: Buffer;
 }
 
-/** Parses server-sent events as the HTML standard defines them, and the raw payload after a line `bytes: N`. */
+/**
+ * Parses server-sent events as the HTML standard defines them, and the raw payload after a line `bytes: N`. An ID without
+ * data becomes an event `progress`, whose data is that ID.
+ */
 export class EventParser {
   #partialLine: Buffer[] = [];
   #partialLength = 0;
   #isFirstLine = true;
   #afterCarriageReturn = false;
   #type = "";
+  #id = "";
   #data: string | undefined;
   #payload: Buffer | undefined;
   #filled = 0;
@@ -77,8 +81,10 @@ export class EventParser {
     }
     if (line === "") {
       const payload = this.#payload && { payload: this.#payload };
-      const events = this.#data === undefined ? [] : [{ type: this.#type || "message", data: this.#data, ...payload }];
+      const progress = this.#id === "" ? [] : [{ type: "progress", data: this.#id }];
+      const events = this.#data === undefined ? progress : [{ type: this.#type || "message", data: this.#data, ...payload }];
       this.#type = "";
+      this.#id = "";
       this.#data = undefined;
       this.#payload = undefined;
       return events;
@@ -88,6 +94,8 @@ export class EventParser {
     const value = colon < 0 ? "" : line.slice(line[colon + 1] === " " ? colon + 2 : colon + 1);
     if (field === "event") {
       this.#type = value;
+    } else if (field === "id") {
+      this.#id = value;
     } else if (field === "data") {
       this.#data = this.#data === undefined ? value : `${this.#data}\n${value}`;
     } else if (field === "bytes") {

@@ -3,7 +3,7 @@ import type { Api } from "./api.js";
 import { type Delivery, parsePage } from "./deliveries.js";
 import { PeerError } from "./errors.js";
 import { EventParser, type ServerEvent } from "./event-stream.js";
-import { type Gap, gapOf } from "./gap.js";
+import { type Gap, type GapListener, gapOf } from "./gap.js";
 import { type MessageDelivery, MessageParser, type Selection } from "./messages.js";
 import { abortable } from "./signals.js";
 
@@ -35,8 +35,10 @@ export class Feed {
   readonly #response: IncomingMessage;
   readonly #rows = new Map<number, Row>();
   readonly #ofMessages: boolean;
+  readonly #withEnvelopes: boolean;
   readonly #messages = new MessageParser();
   #queuedBytes = 0;
+  #progress = 0;
   #page = new Map<number, Delivery>();
   #end: PeerError | undefined;
   #pendingGap: Gap | undefined;
@@ -50,7 +52,7 @@ export class Feed {
   static async open(
     api: Api,
     selection: Selection | undefined,
-    query: string,
+    query: URLSearchParams,
     signal: AbortSignal | undefined,
     onRetry: (sequence: number) => void = () => {},
   ): Promise<Feed> {
@@ -58,10 +60,17 @@ export class Feed {
       ? `/messages/stream?topics=${selection.topics}&strangers=${selection.strangers}&raw=true&compact=true&gaps=true&${query}`
       : `/transactions/stream?gaps=true&${query}`;
     const options = { signal, silenceMillis: SILENCE_TIMEOUT_MILLIS };
-    return new Feed(api, await api.open("GET", path, options), selection !== undefined, onRetry);
+    return new Feed(api, await api.openDeliveries(path, options), selection !== undefined, query.has("envelopes"), onRetry);
   }
 
-  private constructor(api: Api, response: IncomingMessage, ofMessages: boolean, onRetry: (sequence: number) => void) {
+  private constructor(
+    api: Api,
+    response: IncomingMessage,
+    ofMessages: boolean,
+    withEnvelopes: boolean,
+    onRetry: (sequence: number) => void,
+  ) {
+    this.#withEnvelopes = withEnvelopes;
     this.#onRetry = onRetry;
     this.#api = api;
     this.#response = response;
@@ -116,6 +125,11 @@ export class Feed {
         ...(rewoundAt !== undefined && { rewoundAt }),
         ...(retry && { retry }),
       });
+    } else if (type === "withheld" && this.#ofMessages) {
+      const content = this.#messages.parseNotice(data);
+      this.#put({ sequence: content.sequence, hash: content.hash, announcedAt: performance.now(), content });
+    } else if (type === "progress") {
+      this.#progress = Number(data);
     } else if (type === "gap") {
       this.#pendingGap = gapOf(JSON.parse(data));
     } else if (type === "lagged") {
@@ -138,6 +152,11 @@ export class Feed {
   /** Why the stream has ended, if it has. */
   get end(): PeerError | undefined {
     return this.#end;
+  }
+
+  /** Returns a cursor through which the node has nothing more to send, or 0 while a row or gap waits. */
+  get progress(): number {
+    return this.#rows.size === 0 && !this.#pendingGap ? this.#progress : 0;
   }
 
   /** Returns, once, a gap that follows the queued rows and that no message has reported. */
@@ -190,8 +209,12 @@ export class Feed {
     }
   }
 
-  /** Removes and returns the next delivery, or throws the reason why the stream has ended. */
-  async take(signal: AbortSignal | undefined, onGap?: (gap: Gap) => unknown): Promise<Delivery> {
+  /**
+   * Removes and returns the next delivery, or throws the reason why the stream has ended.
+   *
+   * @param onGap gets a gap that no delivery follows yet
+   */
+  async take(signal: AbortSignal | undefined, onGap: GapListener): Promise<Delivery> {
     while (true) {
       signal?.throwIfAborted();
       const [row] = this.rows();
@@ -203,7 +226,7 @@ export class Feed {
           return delivery;
         }
       } else if (gap) {
-        await onGap?.(gap);
+        await onGap(gap);
       } else if (this.#end) {
         throw this.#end;
       } else {
@@ -229,7 +252,7 @@ export class Feed {
 
   async #loadPage(first: number, signal: AbortSignal | undefined): Promise<Delivery[]> {
     const limit = Math.min(MAX_PAGE_ROWS, Math.max(first, ...this.#rows.keys()) - first + 1);
-    const path = `/transactions/batch?after=${first - 1}&limit=${limit}`;
+    const path = `/transactions/batch?after=${first - 1}&limit=${limit}${this.#withEnvelopes ? "&envelopes=true" : ""}`;
     try {
       return parsePage(await this.#api.retried(() => this.#api.get(path, signal), { signal }));
     } catch (failure) {

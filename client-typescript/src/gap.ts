@@ -1,3 +1,5 @@
+import { warn } from "./log.js";
+
 /** A place in the node's order where transactions are missing, or may be. */
 export interface Gap {
   /** The last sequence before the gap. */
@@ -18,4 +20,21 @@ export function gapOf(json: unknown): Gap | undefined {
 
 export function isSameGap(one: Gap, other: Gap | undefined): boolean {
   return one.after === other?.after && one.through === other.through && one.cause === other.cause;
+}
+
+export type GapListener = (gap: Gap) => unknown;
+
+/** Returns a function that passes each gap of an iterator to its listener once. The default logs a warning. */
+export function reportingOnce(onGap: GapListener = logGap): (gap: Gap) => Promise<void> {
+  let reported: Gap | undefined;
+  return async (gap) => {
+    if (!isSameGap(gap, reported)) {
+      await onGap(gap);
+      reported = gap;
+    }
+  };
+}
+
+function logGap(gap: Gap): void {
+  warn(`a reader passed a gap: ${JSON.stringify(gap)}`);
 }

@@ -1,5 +1,6 @@
 import type { Delivery } from "./deliveries.js";
 import { type Gap, gapOf } from "./gap.js";
+import { shortId } from "./log.js";
 
 /** The node that signed a message. */
 export interface Origin {
@@ -28,9 +29,10 @@ export interface Message {
   readonly origin: Origin;
   /**
    * `valid` if the signing key was admitted when the message reached the node, and `retired` if it had been replaced,
-   * removed or revoked. It is `unknown` if the node cannot tell, as in an open network.
+   * removed or revoked. It is `former` if the message was signed before that, and the node got it while catching up.
+   * It is `unknown` if the node cannot tell, as in an open network.
    */
-  readonly keyStatus?: "valid" | "retired" | "unknown";
+  readonly keyStatus?: "valid" | "former" | "retired" | "unknown";
   /** Names one run of the origin in this topic. */
   readonly epoch: string;
   /** Counts from 1 in each epoch. */
@@ -67,7 +69,7 @@ export interface Message {
   readonly beganEarlier?: true;
   /** Its deadline, if it has one. */
   readonly expiresAt?: number;
-  /** It had expired when it was delivered. In your own loop, also compare `expiresAt` with the clock. */
+  /** It had expired when it was delivered. Only a reader that accepts expired messages gets those. */
   readonly expired?: true;
 }
 
@@ -81,6 +83,18 @@ export interface Selection {
 /** A message on its way through a feed and a consumer. Its position is the sequence, and its ID the hash. */
 export interface MessageDelivery extends Delivery {
   readonly message: Message;
+  /** Why a reader with its own cursor gets only this notice, which has no payload. */
+  readonly withheld?: string;
+}
+
+/** The node's verdict is not enough, because the message may have waited here since then. */
+export function isExpired({ expired, expiresAt = Infinity }: Message): boolean {
+  return expired === true || Date.now() >= expiresAt;
+}
+
+/** Says which earlier messages the node has stopped waiting for. */
+export function describeMissing({ topic, id, missing }: Message): string {
+  return `lacks messages of ${topic} before ${shortId(id)}: ${JSON.stringify(missing)}`;
 }
 
 /** Returns the message of a delivery from a stream of topics. */
@@ -115,6 +129,13 @@ export class MessageParser {
     return deliveryOf(json, raw);
   }
 
+  /** Reads an event `withheld`. The next message reports its gap. */
+  parseNotice(event: string): MessageDelivery {
+    const { gap: _, withheld, ...json } = JSON.parse(event) as MessageJson & { withheld: string };
+    this.#previous = undefined;
+    return { ...deliveryOf(json, Buffer.alloc(0)), withheld };
+  }
+
   /** Reads an event `next`, which stands for a further message of the same request. */
   parseNext(id: string, raw: Buffer | undefined): MessageDelivery {
     if (!this.#previous) {
@@ -137,7 +158,7 @@ function deliveryOf(json: MessageJson, bytes: Buffer | undefined): MessageDelive
     id: json.id,
     topic: json.topic,
     origin: { ...json.origin },
-    keyStatus: json.keyStatus === "valid" || json.keyStatus === "retired" ? json.keyStatus : "unknown",
+    keyStatus: json.keyStatus === "valid" || json.keyStatus === "former" || json.keyStatus === "retired" ? json.keyStatus : "unknown",
     epoch: json.epoch,
     number: json.number,
     // An order that a later version adds must not overwrite state either.

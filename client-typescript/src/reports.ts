@@ -63,6 +63,8 @@ export interface SubscriberStatus {
   readonly rejected?: number;
   /** The number of further rejections, which the node has only counted. */
   readonly rejectedWithoutCopy?: number;
+  /** The number of messages that it did not get because they had expired. */
+  readonly expired?: number;
   /** Where the node may lack messages after its cursor. */
   readonly pendingGap?: Gap;
 }

@@ -4,8 +4,9 @@ import type { Delivery } from "./deliveries.js";
 import { PeerError } from "./errors.js";
 import { FailurePolicy } from "./failure-policy.js";
 import type { Feed } from "./feed.js";
+import { type Gap, reportingOnce } from "./gap.js";
 import { type CallOptions, onAbort } from "./signals.js";
-import { type SharedOptions, type StartOptions, Subscription } from "./subscription.js";
+import { type ReadOptions, type SharedOptions, Subscription } from "./subscription.js";
 
 /** How long an acknowledgement may still take after its loop was aborted. */
 const ABORT_GRACE_MILLIS = 1_000;
@@ -68,12 +69,16 @@ export class Subscriber {
 
   /**
    * Returns the unacknowledged deliveries, without an end. They continue after lost connections and restarts of the
-   * node. A suspended subscriber is resumed if the token has the right `operate` or is bound to it; some deliveries
-   * may have no bytes then, and the next one has the `gap`. Unless both are shared, a second reader of the same
-   * name ends the first one with `SUBSCRIBER_TAKEN`.
+   * node. A suspended subscriber waits until it is resumed; some deliveries may have no bytes then, and the next one
+   * has the `gap`. Unless both are shared, a second reader of the same name ends the first one with `SUBSCRIBER_TAKEN`.
    */
-  async *deliveries({ signal, ...start }: StartOptions & CallOptions = {}): AsyncGenerator<Delivery, never> {
+  async *deliveries({ signal, ...start }: ReadOptions & CallOptions = {}): AsyncGenerator<Delivery, never> {
     const loop: { feed?: Feed; signal: AbortSignal | undefined } = { signal };
+    const report = reportingOnce(start.onGap);
+    const confirm = async (gap: Gap): Promise<void> => {
+      await report(gap);
+      await this.#subscription.confirm(gap, signal);
+    };
     this.#loop = loop;
     try {
       for (let failures = 0; ; ) {
@@ -86,12 +91,16 @@ export class Subscriber {
               // The node has given the remaining rows to other workers.
               throw loop.feed.end;
             }
-            yield await loop.feed.take(signal);
+            const delivery = await loop.feed.take(signal, confirm);
+            if (delivery.gap) {
+              await report(delivery.gap);
+            }
+            yield delivery;
             failures = 0;
           }
         } catch (failure) {
           loop.feed?.close();
-          await this.#subscription.recover(failure, failures++, signal);
+          await this.#subscription.recover(failure, failures++, start, signal);
         }
       }
     } finally {
@@ -151,7 +160,7 @@ export class Subscriber {
     await this.#subscription.judge({ hash, accepted: false, reason }, signal);
   }
 
-  /** Resumes a suspended subscriber for a reader whose own token may not do that. */
+  /** Accepts a loss, and resumes a suspended subscriber, as an operator's command does. */
   resume({ signal }: CallOptions = {}): Promise<void> {
     return this.#subscription.resume(signal);
   }

@@ -2,6 +2,8 @@ import { type Api, pauseMillis } from "./api.js";
 import type { Delivery } from "./deliveries.js";
 import { orNull, PeerError } from "./errors.js";
 import { Feed, type Row } from "./feed.js";
+import type { Gap, GapListener } from "./gap.js";
+import { warnOfConsumer } from "./log.js";
 import type { Selection } from "./messages.js";
 import { sleep } from "./signals.js";
 
@@ -13,17 +15,35 @@ export interface SharedOptions {
   ackSeconds?: number;
 }
 
-/** Where a new name starts. By default it starts with the next item. A known name continues at its own cursor. */
+/** Where a new name starts. By default it starts with the oldest item. A known name continues at its own cursor. */
 export interface StartOptions {
-  /** A cursor, or 0 for the oldest item. */
-  after?: number | undefined;
+  /** A cursor, or `newest` to start with the next item. */
+  after?: number | "newest" | undefined;
   /** The first item that reached the node at this time or later. */
   since?: Date | undefined;
+}
+
+/** What a reader of a named subscriber gets. */
+export interface ReadOptions extends StartOptions {
+  /**
+   * Learns that items are or may be missing, and accepts that. If it throws, the reader ends. Without it, gaps are logged,
+   * and a loss of the subscriber's own items suspends it until an operator resumes it.
+   */
+  onGap?: GapListener;
+  /** Also reads the transactions that carry the messages of topics. */
+  withEnvelopes?: boolean;
+}
+
+/** The node withholds what has no handler. */
+function acceptedBy(options: ReadOptions & { onExpired?: unknown; onLate?: unknown; onRetired?: unknown }): string[] {
+  const handlers = { expired: options.onExpired, late: options.onLate, retired: options.onRetired, loss: options.onGap };
+  return Object.entries(handlers).flatMap(([kind, handler]) => (handler ? [kind] : []));
 }
 
 /** The requests of a named subscriber. */
 export class Subscription {
   readonly #path: string;
+  #isSuspended = false;
   /** The sequence of the newest retry. The node sends one at a time. */
   #retry: number | undefined;
 
@@ -39,10 +59,12 @@ export class Subscription {
     this.#path = `/subscribers/${encodeURIComponent(name)}`;
   }
 
-  open({ after, since }: StartOptions, signal: AbortSignal | undefined): Promise<Feed> {
+  async open(options: ReadOptions, signal: AbortSignal | undefined): Promise<Feed> {
+    const { after, since } = options;
     const query = new URLSearchParams({ subscriber: this.name });
-    if (after !== undefined) {
-      query.set("after", String(after));
+    if (after !== undefined || since === undefined) {
+      // A node that is too old for this client must not create the name at its newest item.
+      query.set("after", String(after ?? 0));
     }
     if (since !== undefined) {
       query.set("since", String(since.getTime()));
@@ -54,14 +76,26 @@ export class Subscription {
     } else if (this.window !== undefined) {
       query.set("window", String(this.window));
     }
-    return Feed.open(this.api, this.selection, query.toString(), signal, (sequence) => {
+    const accepted = acceptedBy(options);
+    if (accepted.length > 0) {
+      query.set("accept", accepted.join(","));
+    }
+    if (this.countsExcess) {
+      query.set("countExcess", "true");
+    }
+    if (options.withEnvelopes) {
+      query.set("envelopes", "true");
+    }
+    const feed = await Feed.open(this.api, this.selection, query, signal, (sequence) => {
       this.#retry = sequence;
     });
+    this.#isSuspended = false;
+    return feed;
   }
 
-  /** Opens a later stream of the same reader. Without a start, a lost subscriber would restart at the newest one. */
-  async reopen(start: StartOptions, signal: AbortSignal | undefined): Promise<Feed> {
-    if (start.after === undefined) {
+  /** Opens a later stream of the same reader. Without a cursor, a lost subscriber would silently start elsewhere. */
+  async reopen(start: ReadOptions, signal: AbortSignal | undefined): Promise<Feed> {
+    if (typeof start.after !== "number") {
       await this.#requireKnown(signal);
     }
     return this.open(start, signal);
@@ -83,7 +117,7 @@ export class Subscription {
   }
 
   /** Returns when it is time to open a new stream after this failure, or throws if that would not help. */
-  async recover(failure: unknown, failures: number, signal: AbortSignal | undefined): Promise<void> {
+  async recover(failure: unknown, failures: number, { onGap }: ReadOptions, signal: AbortSignal | undefined): Promise<void> {
     signal?.throwIfAborted();
     if (failure instanceof PeerError && failure.code === "SUBSCRIBER_MOVED") {
       return;
@@ -92,18 +126,27 @@ export class Subscription {
       return this.api.backOff(failure, failures, signal);
     }
     this.api.onRetry(failure);
-    try {
-      await this.resume(signal, Infinity);
-    } catch (refusal) {
-      throw refusal instanceof PeerError && refusal.code === "MISSING_RIGHT" ? failure : refusal;
+    // If the reader accepts the loss, the node resumes it when the next stream opens.
+    if (!this.#isSuspended && !(onGap && failures === 0)) {
+      this.#isSuspended = true;
+      warnOfConsumer(this.name, `waits for 'sorcha-peer subscribers resume ${this.name}': ${JSON.stringify(failure.message)}`);
     }
-    if (failures > 0) {
-      await sleep(pauseMillis(failure, failures), signal);
-    }
+    await sleep(pauseMillis(failure, failures), signal);
   }
 
-  async resume(signal: AbortSignal | undefined, patienceMillis = this.api.patienceMillis): Promise<void> {
-    await this.api.call("POST", `${this.#path}/resume`, { sent: "", signal, patienceMillis });
+  async resume(signal: AbortSignal | undefined): Promise<void> {
+    await this.api.call("POST", `${this.#path}/resume`, { sent: "", signal });
+  }
+
+  /** Lets the cursor pass what the node has withheld at a gap. After a failure, the next item does that. */
+  async confirm({ through }: Gap, signal: AbortSignal | undefined): Promise<void> {
+    await this.api.json("POST", `${this.#path}/ack`, { sent: JSON.stringify({ gap: through }), signal }).catch(() => {});
+  }
+
+  /** Lets the node count a message whose deadline has passed since it was sent. Retries. */
+  async reportExpired({ sequence }: Delivery, signal: AbortSignal): Promise<void> {
+    const options = { sent: JSON.stringify({ position: sequence, reason: "expired" }), signal, patienceMillis: Infinity };
+    await orNull("NOT_FOUND", this.api.call("POST", `${this.#path}/rejections?expired=true`, options));
   }
 
   /** Records a verdict, and returns whether any subscriber rejects the transaction. */
@@ -118,12 +161,12 @@ export class Subscription {
   }
 
   /** Lets the node keep a delivery, with a verdict if it is a transaction and the token may give one. Retries. */
-  async reject({ sequence, hash }: Delivery, reason: string, countsExcess: boolean, signal: AbortSignal): Promise<void> {
+  async reject({ sequence, hash }: Delivery, reason: string, signal: AbortSignal): Promise<void> {
     const keep = async (): Promise<void> => {
       const verdict = { hash, accepted: false, reason, gaveUp: true };
       if (this.selection || (await orNull("MISSING_RIGHT", this.judge(verdict, signal, Infinity))) === null) {
         const sent = JSON.stringify({ position: sequence, reason });
-        const query = countsExcess || this.countsExcess ? "?countExcess=true" : "";
+        const query = this.countsExcess ? "?countExcess=true" : "";
         await this.api.call("POST", `${this.#path}/rejections${query}`, { sent, signal, patienceMillis: Infinity });
       }
     };

@@ -1,6 +1,7 @@
-import { type ConsumeOptions, type Consumer, Expired, type Handler, shortId, Unwanted, warn } from "./consumer.js";
+import { type ConsumeOptions, type Consumer, Expired, type Handler } from "./consumer.js";
 import type { FailurePolicy } from "./failure-policy.js";
-import { type Message, messageIn } from "./messages.js";
+import { warnOfConsumer } from "./log.js";
+import { describeMissing, isExpired, type Message, messageIn } from "./messages.js";
 import type { CallOptions } from "./signals.js";
 import { Subscriber } from "./subscriber.js";
 import type { SharedOptions, Subscription } from "./subscription.js";
@@ -11,18 +12,20 @@ const MAX_WINDOW = 16_384;
 /** Handles one message, and may return a promise. `signal` aborts when the consumer is closing. */
 export type MessageHandler = (message: Message, context: { readonly signal: AbortSignal }) => unknown;
 
-export interface MessageConsumeOptions extends Omit<ConsumeOptions, "onError" | "withoutEnvelopes"> {
+export interface MessageConsumeOptions extends Omit<ConsumeOptions, "onError" | "withEnvelopes" | "withoutEnvelopes"> {
   /**
-   * Handles the messages that come after newer ones, and so must not overwrite state. Without it they are rejected: the
-   * node keeps a copy, and tells its operator. If the operator then retries them, the ordinary handler gets them, and
+   * Handles the messages that come after newer ones, and so must not overwrite state. Without it the node sets them
+   * aside, and tells its operator. If the operator then retries them, the ordinary handler gets them, and
    * must check their `order`.
    */
   onLate?: MessageHandler;
   /**
-   * Handles the messages whose deadline has passed, which is checked before every attempt. Without it they are rejected
-   * as `expired`.
+   * Handles the messages whose deadline has passed, which is checked before every attempt. Without it the node only
+   * counts them.
    */
   onExpired?: MessageHandler;
+  /** Handles the messages whose key had been replaced or removed. Without it the node sets them aside, like late ones. */
+  onRetired?: MessageHandler;
   /** Called each time a handler throws. If it throws, the consumer ends. The default logs a warning. */
   onError?: (error: unknown, message: Message, attempt: number) => unknown;
 }
@@ -79,28 +82,27 @@ export class TopicSubscriber {
   }
 
   /** Starts to pass messages to a handler, one at a time, and acknowledges each when the handler has finished. */
-  consume(handler: MessageHandler, { onLate, onExpired, onError, ...options }: MessageConsumeOptions = {}): Consumer {
+  consume(handler: MessageHandler, { onError, ...options }: MessageConsumeOptions = {}): Consumer {
     if (typeof handler !== "function") {
       throw new TypeError("handler (expected: a function)");
     }
+    const { onLate, onExpired, onRetired } = options;
     const dispatch: Handler = (delivery, context) => {
       const message = messageIn(delivery);
       if (message.missing.length > 0) {
-        warn(this.name, `lacks messages of ${message.topic} before ${shortId(message.id)}: ${JSON.stringify(message.missing)}`);
+        warnOfConsumer(this.name, describeMissing(message));
       }
-      // The node's verdict is not enough, because the message may have waited here since then.
-      if (message.expired || Date.now() >= (message.expiresAt ?? Infinity)) {
+      if (isExpired(message)) {
         if (!onExpired) {
           throw new Expired();
         }
         return onExpired(Object.assign(message, { expired: true as const }), context);
       }
-      // An operator who retries a late message wants it handled.
-      const chosen = message.order === "next" || (delivery.retry && !onLate) ? handler : onLate;
-      if (!chosen) {
-        throw new Unwanted(`${message.order}: newer messages were delivered before it`);
+      // Without its own handler, a retired or late message comes only when an operator retries it.
+      if (onRetired && message.keyStatus === "retired") {
+        return onRetired(message, context);
       }
-      return chosen(message, context);
+      return (onLate && message.order !== "next" ? onLate : handler)(message, context);
     };
     return this.#subscriber.consume(dispatch, {
       ...options,

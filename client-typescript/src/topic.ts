@@ -1,13 +1,11 @@
 import type { Api } from "./api.js";
 import type { Payload } from "./bytes.js";
-import { readMessages } from "./cursor.js";
+import { type MessageCursorOptions, readMessages } from "./cursor.js";
 import { PeerError } from "./errors.js";
-import type { Gap } from "./gap.js";
 import type { Message, Selection } from "./messages.js";
 import { outgoing, type PublishOptions } from "./outgoing.js";
 import type { Publications } from "./publications.js";
 import type { PublishReceipt } from "./publish-routes.js";
-import type { CallOptions } from "./signals.js";
 import { Subscription } from "./subscription.js";
 import { TopicSubscriber } from "./topic-subscriber.js";
 import { Wait } from "./wait.js";
@@ -36,16 +34,6 @@ export interface TopicOptions {
   origins?: readonly string[];
   /** Reads only the messages whose key was valid when they reached the node. */
   validKeysOnly?: boolean;
-}
-
-export interface MessageCursorOptions extends CallOptions {
-  /**
-   * The ID of the message at the cursor. The node refuses the cursor with `CURSOR_AHEAD` if it has another message
-   * there, as it may after its disk was rolled back.
-   */
-  id?: string;
-  /** Gets a gap that no message follows yet. The next message has it too. */
-  onGap?: (gap: Gap) => unknown;
 }
 
 /** A topic, or several for reading. The messages of one node in one topic are delivered in the order of publication. */
@@ -102,12 +90,13 @@ export class Topic {
 
   /**
    * Returns the messages after a cursor that the application keeps, and then each new one, like
-   * `PeerClient.deliveriesAfter`. They include those that have expired, or whose `order` is not `next`.
+   * `PeerClient.deliveriesAfter`. It passes over expired messages and those of retired keys, with a warning. It yields
+   * late ones, whose `order` is not `next`, because nothing else would keep them.
    *
    * @param position that of the last message that the application has handled; 0 for the oldest
    */
-  messagesAfter(position: number, { id, signal, onGap }: MessageCursorOptions = {}): AsyncGenerator<Message, never> {
-    return readMessages(this.#api, this.#selection, { sequence: position, hash: id }, signal, onGap);
+  messagesAfter(position: number, options: MessageCursorOptions = {}): AsyncGenerator<Message, never> {
+    return readMessages(this.#api, this.#selection, position, options);
   }
 }
 

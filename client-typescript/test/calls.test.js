@@ -170,6 +170,7 @@ test("events are parsed with any line end, with or without blanks, wherever they
       [...parser.push(bytes.subarray(0, at)), ...parser.push(bytes.subarray(at))],
       [
         { type: "a", data: "é\n 2" },
+        { type: "progress", data: "4" },
         { type: "message", data: "" },
       ],
     );

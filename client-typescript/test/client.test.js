@@ -93,14 +93,11 @@ test("old cursor ends the deliveries", async (t) => {
   await assert.rejects(take(1, new PeerClient(node).deliveriesAfter(3)), { code: "CURSOR_TOO_OLD" });
 });
 
-test("suspended subscriber is resumed", async (t) => {
-  let resumed = false;
+test("a loop waits while its subscriber is suspended, and then gets what is left", async (t) => {
+  const warn = t.mock.method(console, "warn", () => {});
   const node = await fakeNode(t, (name, response) => {
-    if (name.endsWith("/resume")) {
-      resumed = true;
-      say(response, 200, {});
-    } else if (name.includes("/stream")) {
-      if (resumed) events(response, [[3, "aa"], [4, "bb"]]);
+    if (name.includes("/stream")) {
+      if (node.requests.length > 2) events(response, [[3, "aa"], [4, "bb"]]);
       else refuse(response, 409, "SUBSCRIBER_SUSPENDED");
     } else if (name.includes("/batch")) refuse(response, 410, "CURSOR_TOO_OLD");
     else if (name.endsWith("/aa")) refuse(response, 404, "NOT_FOUND");
@@ -110,13 +107,38 @@ test("suspended subscriber is resumed", async (t) => {
   const found = await take(2, new PeerClient(node).subscriber("orders").deliveries());
 
   assert.deepEqual(found.map(({ sequence, bytes }) => [sequence, bytes && String(bytes)]), [[3, null], [4, "bytes"]]);
+  assert.deepEqual(node.requests.filter((name) => name.startsWith("POST") || name.includes("accept")), []);
+  assert.equal(warn.mock.callCount(), 1);
+  assert.match(warn.mock.calls[0].arguments[0], /sorcha-peer subscribers resume orders/);
 });
 
-test("suspension ends a reader that may not resume", async (t) => {
-  const node = await fakeNode(t, (name, response) =>
-    name.endsWith("/resume") ? refuse(response, 403, "MISSING_RIGHT") : refuse(response, 409, "SUBSCRIBER_SUSPENDED"),
-  );
-  await assert.rejects(take(1, new PeerClient(node).subscriber("orders").deliveries()), { code: "SUBSCRIBER_SUSPENDED" });
+test("a node without the gate is refused", async (t) => {
+  const node = await fakeNode(t, (_, response) => {
+    response.removeHeader("Sorcha-Version");
+    say(response, 200, row(1, "a"));
+  });
+  const peer = new PeerClient(node);
+  for (const reader of [peer.deliveriesAfter(0), peer.subscriber("s").deliveries(), peer.topic("t").messagesAfter(0)]) {
+    await assert.rejects(reader.next(), { code: "NODE_TOO_OLD", message: /older than 0\.6\.0/ });
+  }
+  assert.ok(node.requests.every((name) => name.includes("after=0")));
+});
+
+test("a reader continues after the envelopes that the node has passed, and keeps their gap", async (t) => {
+  const gap = { after: 1, through: 2, cause: "restored" };
+  const node = await fakeNode(t, (name, response) => {
+    if (name.includes("/batch?after=1&")) response.writeHead(200, { "Sorcha-Next": "9", "Sorcha-Gap": JSON.stringify(gap) }).end();
+    else if (name.includes("/batch")) say(response, 200, row(10, "a"));
+    else if (name.includes("after=1&")) response.writeHead(200).end("id: 9\n\n");
+    else events(response, [[10, "aa"]]);
+  });
+  const gaps = [];
+  const [paged] = await take(1, new PeerClient(node).deliveriesAfter(1, { hash: "ab", onGap: (it) => gaps.push(it) }));
+  await take(1, new PeerClient(node).deliveriesAfter(1, { hash: "ab", details: true }));
+
+  assert.deepEqual([paged.gap, gaps], [gap, [gap]]);
+  assert.equal(node.requests[1], "GET /api/v1/transactions/batch?after=9&wait=20");
+  assert.equal(node.requests[3], "GET /api/v1/transactions/stream?gaps=true&after=9");
 });
 
 test("reader ends when another one takes its name", async (t) => {

@@ -96,14 +96,14 @@ test("a gap is reported once, before its delivery", async (t) => {
   assert.deepEqual(seen, [gap, 3, 3]);
 });
 
-test("a gap is reported without a later transaction", async (t) => {
+test("a gap is reported without a later transaction, and then confirmed", async (t) => {
   const gap = { after: 1, through: 1, cause: "absent" };
-  const { orders } = await subscriberOf(t, `event: gap\ndata: ${JSON.stringify(gap)}\n\n`);
+  const { orders, acks } = await subscriberOf(t, `event: gap\ndata: ${JSON.stringify(gap)}\n\n`);
   const seen = [];
   const consumer = consume(t, orders, () => {}, { onGap: (reported) => seen.push(reported) });
-  await until(() => seen.length === 1);
+  await until(() => acks.length === 1);
   await consumer.close();
-  assert.deepEqual(seen, [gap]);
+  assert.deepEqual([seen, acks], [[gap], [{ gap: 1 }]]);
 });
 
 test("a consumer that refuses a gap ends without acknowledging it", async (t) => {
@@ -113,21 +113,21 @@ test("a consumer that refuses a gap ends without acknowledging it", async (t) =>
   assert.deepEqual(acks, []);
 });
 
-test("a suspended consumer resumes by itself", async (t) => {
-  let resumed = false;
-  const { orders, acks } = await subscriberOf(t, "", {
-    stream: (response) =>
-      resumed ? response.writeHead(200).write(event(3)) : refuse(response, 409, "SUBSCRIBER_SUSPENDED"),
-    resume: (response) => {
-      resumed = true;
-      say(response, 200, {});
-    },
+for (const [options, accept] of [[{}, null], [{ onGap: () => {} }, "loss"]]) {
+  test(`a suspended consumer that accepts ${accept ?? "nothing"} leaves resuming to the node`, async (t) => {
+    t.mock.method(console, "warn", () => {});
+    const asked = [];
+    const stream = (response) =>
+      asked.push(new URLSearchParams(response.req.url).get("accept")) > 2
+        ? response.writeHead(200).write(event(3))
+        : refuse(response, 409, "SUBSCRIBER_SUSPENDED");
+    const { orders, acks } = await subscriberOf(t, "", { stream, resume: () => assert.fail("resumed") });
+    const consumer = consume(t, orders, () => {}, options);
+    await until(() => acks.length > 0);
+    await consumer.close();
+    assert.deepEqual([acks, asked], [[{ sequence: 3 }], [accept, accept, accept]]);
   });
-  const consumer = consume(t, orders, () => {});
-  await until(() => acks.length > 0);
-  await consumer.close();
-  assert.deepEqual(acks, [{ sequence: 3 }]);
-});
+}
 
 test("a token that may give no verdict still lets the node keep the transaction", async (t) => {
   const kept = [];

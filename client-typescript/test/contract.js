@@ -26,6 +26,8 @@ async function backlog(name, count) {
   return { texts, receipts, start: { after: receipts[0].sequence - 1 } };
 }
 
+const NEWEST = { after: "newest" };
+
 const stateOf = async (name) => (await peer.subscribers()).find((each) => each.name === name);
 const caughtUp = (name) => until(async () => (await stateOf(name))?.behind === 0);
 
@@ -52,7 +54,7 @@ test("the node reports its health and its dead letters", async () => {
 
 test("deliveries have their sender and time", async (t) => {
   const seen = [];
-  await consume(t, peer.subscriber("details"), (delivery) => seen.push(delivery)).ready();
+  await consume(t, peer.subscriber("details"), (delivery) => seen.push(delivery), NEWEST).ready();
   await control("submit elsewhere");
   await until(() => seen.length > 0);
   assert.match(seen[0].from, /^[0-9a-f]{64}$/);
@@ -224,7 +226,7 @@ test("an aborted signal stops each kind of reader after the current delivery", a
 });
 
 test("a consumer ends when its name is taken or removed", async (t) => {
-  const first = consume(t, peer.subscriber("taken"), () => {});
+  const first = consume(t, peer.subscriber("taken"), () => {}, NEWEST);
   await first.ready();
   const second = consume(t, peer.subscriber("taken"), () => {});
   await assert.rejects(first.await(), { code: "SUBSCRIBER_TAKEN" });
@@ -238,7 +240,7 @@ test("a consumer ends when its name is taken or removed", async (t) => {
 });
 
 test("the removal of a subscriber reports its backlog", async (t) => {
-  const consumer = consume(t, peer.subscriber("leaving"), () => {});
+  const consumer = consume(t, peer.subscriber("leaving"), () => {}, NEWEST);
   await consumer.ready();
   await consumer.close();
   await peer.submit("left behind");
@@ -289,7 +291,7 @@ test("a consumer follows its token file, and keeps to that token's rights", asyn
   const reader = new PeerClient({ dataFolder, tokenFile });
   await assert.rejects(reader.submit("forbidden"), { code: "MISSING_RIGHT" });
   const seen = [];
-  await consume(t, reader.subscriber("rotated"), (delivery) => seen.push(text(delivery))).ready();
+  await consume(t, reader.subscriber("rotated"), (delivery) => seen.push(text(delivery)), NEWEST).ready();
 
   await rotate("b".repeat(40));
   const { texts } = await backlog("rotated", 1);
@@ -349,7 +351,7 @@ test("messages keep their order, bytes and headers, and equal payloads stay sepa
   );
 
   const seen = [];
-  consume(t, peer.topic("stock.*").subscriber("shop"), (message) => seen.push(message), { after: 0 });
+  consume(t, peer.topic("stock.*").subscriber("shop"), (message) => seen.push(message));
   await until(() => seen.length === payloads.length);
   await caughtUp("shop");
   for (const [index, message] of seen.entries()) {
@@ -378,7 +380,7 @@ test("a key publishes once, and a message can wait for custody", async () => {
   await assert.rejects(keyed.publish("b", { key: "row-1" }), { code: "KEY_REUSED" });
 });
 
-test("both routes carry a deadline, and only a consumer holds back an expired message", async (t) => {
+test("both routes carry a deadline, and only a reader that accepts it gets an expired message", async (t) => {
   const [past, future] = [1.7e12, 4e12];
   const commands = peer.topic("commands");
   await Promise.all([
@@ -387,7 +389,7 @@ test("both routes carry a deadline, and only a consumer holds back an expired me
     commands.publish(Buffer.alloc(600 << 10), { expiresAt: future, wait: Wait.copies(2) }),
   ]);
   const read = [];
-  for await (const { expiresAt, expired } of commands.messagesAfter(0)) {
+  for await (const { expiresAt, expired } of commands.messagesAfter(0, { accept: ["expired"] })) {
     if (read.push([expiresAt, expired]) === 3) break;
   }
   assert.deepEqual(read, [[past, true], [undefined, undefined], [future, undefined]]);
@@ -395,7 +397,12 @@ test("both routes carry a deadline, and only a consumer holds back an expired me
   const handled = [];
   consume(t, commands.subscriber("commands"), ({ number }) => handled.push(number), { after: 0 });
   await until(() => handled.includes(3));
-  assert.deepEqual([handled, (await stateOf("commands")).rejected], [[2, 3], 1]);
+  await until(async () => (await stateOf("commands")).expired === 1);
+  assert.deepEqual([handled, (await stateOf("commands")).rejected], [[2, 3], 0]);
+  for await (const { number } of commands.messagesAfter(0)) {
+    assert.equal(number, 2);
+    break;
+  }
 });
 
 test("workers share messages, and the node keeps the one that they give up on", async (t) => {
@@ -413,18 +420,24 @@ test("workers share messages, and the node keeps the one that they give up on", 
   assert.deepEqual((await stateOf("jobs")).topics, ["jobs"]);
 });
 
-test("a reader of transactions can leave out envelopes", async (t) => {
+test("a reader of transactions gets envelopes only on request", async (t) => {
   const { start } = await backlog("before an envelope", 1);
   await peer.topic("mixed").publish("a message");
   await peer.submit("after an envelope");
   const all = [];
   const plain = [];
-  consume(t, peer.subscriber("mixed"), (delivery) => all.push(isEnvelope(delivery)), start);
-  consume(t, peer.subscriber("plain"), (delivery) => plain.push(text(delivery)), { ...start, withoutEnvelopes: true });
+  consume(t, peer.subscriber("mixed"), (delivery) => all.push(isEnvelope(delivery)), { ...start, withEnvelopes: true });
+  consume(t, peer.subscriber("plain"), (delivery) => plain.push(text(delivery)), start);
 
   await until(() => all.length === 3 && plain.length === 2);
   assert.deepEqual(all, [false, true, false]);
   assert.deepEqual(plain, ["before an envelope 0", "after an envelope"]);
+  for (const [withEnvelopes, details] of [[false, false], [false, true], [true, false], [true, true]]) {
+    for await (const delivery of peer.deliveriesAfter(start.after + 1, { withEnvelopes, details })) {
+      assert.equal(isEnvelope(delivery), withEnvelopes);
+      break;
+    }
+  }
 });
 
 test("a wait that ends without custody says so", async () => {

@@ -13,6 +13,7 @@ export async function fakeNode(test, answer) {
     for await (const part of request) parts.push(part);
     const name = `${request.method} ${request.url}`;
     requests.push(name);
+    response.setHeader("Sorcha-Version", "0.6.0");
     answer(name, response, Buffer.concat(parts));
   });
   server.listen(0, "127.0.0.1");

@@ -100,7 +100,7 @@ test("a compact event continues the message before it, without its losses or a h
 
 const FUTURE = 4e12;
 
-test("a message that the node has flagged reaches no handler, and its rejection may be only counted", async (t) => {
+test("a message that the node has flagged reaches no handler, and is reported as expired", async (t) => {
   const flagged = { expiresAt: FUTURE, expired: true };
   const events = [flagged, { ...flagged, order: "late" }, { ...flagged, retry: true }, { expiresAt: FUTURE }];
   const { shop, posted, node } = await subscriberOf(t, events.map((more, index) => event(index + 1, more)).join(""));
@@ -111,7 +111,7 @@ test("a message that the node has flagged reaches no handler, and its rejection 
 
   assert.deepEqual(handled, [4]);
   assert.deepEqual(posted.rejections, [1, 2, 3].map((position) => ({ position, reason: "expired" })));
-  assert.equal(node.requests.filter((name) => name.endsWith("/rejections?countExcess=true")).length, 3);
+  assert.equal(node.requests.filter((name) => name.endsWith("/rejections?expired=true")).length, 3);
 });
 
 test("the clock is checked before a retry and after a wait in the queue, and onExpired is retried too", async (t) => {
@@ -259,24 +259,28 @@ test("late and reused messages go to their own handler", async (t) => {
   assert.deepEqual(posted.rejections, []);
 });
 
-test("without that handler they are rejected at once, which the policy does not count", async (t) => {
-  const { shop, posted } = await subscriberOf(t, MIXED);
-  const errors = [];
-  const policy = FailurePolicy.rejectAfter(2).backoff(1, 1).maxConsecutiveRejections(1);
-  consume(t, shop.onFailure(policy), ({ position }) => position === 4 && assert.fail("unreadable"), {
-    onError: (_, { text }, attempt) => errors.push([text, attempt]),
-  });
-  await until(() => posted.ack.at(-1)?.sequence === 4);
+test("each handler asks for its messages", async (t) => {
+  const retired = { keyStatus: "retired" };
+  const events = [retired, { ...retired, order: "late" }, { ...retired, expired: true }, { keyStatus: "former" }];
+  const { shop, node } = await subscriberOf(t, events.map((more, index) => event(index + 1, more)).join(""));
+  const seen = [];
+  const note = (name) => () => seen.push(name);
+  consume(t, shop.countExcessRejections(), note("next"), { onLate: note("late"), onRetired: note("retired"), onExpired: note("expired") });
+  await until(() => seen.length === events.length);
 
-  assert.deepEqual(errors, [
-    ["m4", 1],
-    ["m4", 2],
-  ]);
-  assert.deepEqual(posted.rejections, [
-    { position: 2, reason: "late: newer messages were delivered before it" },
-    { position: 3, reason: "reused: newer messages were delivered before it" },
-    { position: 4, reason: "unreadable" },
-  ]);
+  assert.deepEqual(seen, ["retired", "retired", "expired", "next"]);
+  assert.match(decodeURIComponent(node.requests[0]), /&accept=expired,late,retired&countExcess=true/);
+});
+
+test("an iterator passes over notices and what expires in its queue, and reports every gap", async (t) => {
+  const gap = { after: 2, through: 3, cause: "restored" };
+  const notice = `event: withheld\ndata: ${JSON.stringify({ position: 1, id: idOf(1), withheld: "retired" })}\n\n`;
+  const { node } = await subscriberOf(t, notice + event(2, { expiresAt: 1 }) + event(4, { gap }));
+  const messages = new PeerClient(node).topic("stock.eu").messagesAfter(0);
+
+  assert.equal((await messages.next()).value.text, "m4");
+  await messages.return();
+  assert.match(console.warn.mock.calls.map((call) => call.arguments[0]).join(), /as retired.*as expired.*passed a gap/);
 });
 
 test("a gap is reported before its message, which names the missing numbers", async (t) => {
@@ -386,13 +390,13 @@ test("a missing or malformed list of origins is refused, and a filtered topic st
 });
 
 test("the status of a key is unknown unless the node names one of this version", async (t) => {
-  const given = ["valid", "retired", "other", undefined];
+  const given = ["valid", "former", "retired", "other", undefined];
   const { shop } = await subscriberOf(t, given.map((keyStatus, i) => event(i + 1, { keyStatus })).join(""));
   const seen = [];
   const consumer = consume(t, shop, (message) => seen.push(message.keyStatus));
   await until(() => seen.length === given.length);
   await consumer.close();
-  assert.deepEqual(seen, ["valid", "retired", "unknown", "unknown"]);
+  assert.deepEqual(seen, ["valid", "former", "retired", "unknown", "unknown"]);
 });
 
 for (const [window, count] of [
