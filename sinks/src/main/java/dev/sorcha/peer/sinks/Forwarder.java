@@ -1,22 +1,22 @@
 package dev.sorcha.peer.sinks;
 
+import dev.sorcha.peer.client.Accept;
 import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Gap;
 import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.sinks.DestinationException.Kind;
+import dev.sorcha.peer.sinks.Settings.ConfigException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +35,14 @@ final class Forwarder {
 
   private static final Duration REPORTS = Duration.ofMinutes(1);
 
-  /** The reason that the libraries give too. */
-  private static final String EXPIRED = "expired";
+  /**
+   * @param accepted what the node is not to keep from the sink
+   * @param needsKnownName whether a name that the node does not know is a mistake
+   */
+  record Terms(Set<Accept> accepted, boolean needsKnownName) {}
 
   private final NamedSubscriber subscriber;
-  private final SinkFilter selection;
-  private final OptionalLong after;
+  private final Terms terms;
   private final Sink.Opener opener;
   private final RejectionPolicy policy;
   private final Secrets secrets;
@@ -50,7 +52,6 @@ final class Forwarder {
   private volatile long acknowledged;
   private CompletableFuture<Void> lastAcknowledgement = CompletableFuture.completedFuture(null);
   private boolean hasReceived;
-  private boolean hasExplainedEnvelopes;
   private Written written = Written.NONE;
   private Optional<Gap> openGap = Optional.empty();
 
@@ -60,20 +61,17 @@ final class Forwarder {
   private long count;
   private long reported = System.nanoTime();
 
-  /**
-   * @param after where a new subscriber begins; empty for the next transaction
-   */
   Forwarder(
       NamedSubscriber subscriber,
-      SinkFilter selection,
-      OptionalLong after,
+      Terms terms,
       Sink.Opener opener,
       RejectionPolicy policy,
       Secrets secrets) {
     this.subscriber =
-        subscriber.onGap(gap -> LOG.warn("messages may be missing: {}", Item.json(gap)));
-    this.selection = selection;
-    this.after = after;
+        subscriber
+            .accepting(terms.accepted().toArray(Accept[]::new))
+            .onGap(gap -> LOG.warn("messages may be missing: {}", Item.json(gap)));
+    this.terms = terms;
     this.opener = opener;
     this.policy = policy;
     this.secrets = secrets;
@@ -84,13 +82,14 @@ final class Forwarder {
    *
    * @throws PeerException if the node refuses to deliver, or to record a rejection
    * @throws DestinationException if the destination wants no more transactions
+   * @throws ConfigException if the name is new, and needs a start
    */
-  void run() throws InterruptedException, DestinationException {
+  void run() throws InterruptedException, DestinationException, ConfigException {
     while (!backoff.isStopped()) {
       try (Sink sink = opener.open()) {
         written = sink.written().orElse(written);
         write(sink);
-      } catch (InterruptedException end) {
+      } catch (InterruptedException | ConfigException end) {
         throw end;
       } catch (PeerException refusal) {
         if (!refusal.isTemporary()) {
@@ -122,11 +121,11 @@ final class Forwarder {
     if (hasReceived) {
       // This fails if the subscriber was removed meanwhile. A new stream would create it again.
       await(subscriber.acknowledge(0));
+    } else if (terms.needsKnownName()) {
+      requireKnownName();
     }
-    Flow.Publisher<Delivery> deliveries =
-        after.isPresent() ? subscriber.deliveriesAfter(after.getAsLong()) : subscriber.deliveries();
     try (Inbox inbox = new Inbox()) {
-      deliveries.subscribe(inbox);
+      subscriber.deliveries().subscribe(inbox);
       long position = 0;
       while (!backoff.isStopped()) {
         List<Delivery> next =
@@ -164,6 +163,17 @@ final class Forwarder {
     }
   }
 
+  private void requireKnownName() throws Exception {
+    try {
+      await(subscriber.acknowledge(0));
+    } catch (PeerException.NoSuchSubscriber unknown) {
+      throw new ConfigException(
+          "after",
+          "missing, and the subscriber '%s' is new (expected: newest, or 0 to send the broker all stored messages, including old commands)"
+              .formatted(subscriber.name()));
+    }
+  }
+
   /** An operator who rewinds a sink wants the transactions written again. */
   private void forgetWritten(long rewoundAt) {
     written = new Written(List.of(), rewoundAt);
@@ -172,8 +182,6 @@ final class Forwarder {
   }
 
   private void writeNew(Sink sink, List<Delivery> next) throws Exception {
-    // Each verdict is kept, because a deadline can pass between two questions.
-    Set<Long> leftOut = new HashSet<>();
     for (Delivery each : next) {
       each.gap()
           .map(Item::json)
@@ -182,17 +190,9 @@ final class Forwarder {
       each.message()
           .filter(message -> !message.missing().isEmpty())
           .ifPresent(message -> LOG.warn("{} are missing before {}", message.missing(), message));
-      if (selection.skips(each)) {
-        leftOut.add(each.sequence());
-      } else if (selection.rejects(each)) {
-        leftOut.add(each.sequence());
-        if (!written.has(each)) {
-          rejectLate(each);
-        }
-      }
     }
     runs.discardUnconfirmed();
-    rejectExpired(sink, next, leftOut);
+    Set<Long> leftOut = skipExpired(sink, next);
     Batch batch =
         Batch.of(
             next,
@@ -215,47 +215,38 @@ final class Forwarder {
     backoff.reset().ifPresent(seconds -> LOG.info("writing again after {} s", seconds));
   }
 
+  /** The search for a later message reads without a name, and so also gets late ones. */
   private boolean isDue(Delivery later) {
-    return !selection.rejects(later) && !wasWritten(later);
+    boolean isLate = later.message().filter(it -> it.order() != Message.Order.NEXT).isPresent();
+    return (!isLate || terms.accepted().contains(Accept.LATE)) && !wasWritten(later);
   }
 
   private boolean wasWritten(Delivery delivery) {
     return written.has(delivery) || runs.has(delivery);
   }
 
-  /** This says nothing about the destination, so it does not count as a rejection in a row. */
-  private void rejectLate(Delivery delivery) throws Exception {
-    Message message = delivery.message().orElseThrow();
-    String reason = message.order().word() + ": newer messages were delivered before it";
-    recordRejection(subscriber, delivery, reason);
-    LOG.warn("rejected {} of {}: {}", Item.name(delivery), message.topic(), reason);
-  }
-
   /**
-   * Adds the sequences of those that are too late for the sink. A rejection takes time, in which
-   * others may expire, so it ends with a pass that finds none. The node only counts those beyond an
-   * origin's share, so a long absence cannot stop the sink.
+   * Returns the sequences of those that have expired since the node sent them. Telling the node
+   * takes time, in which others may expire, so it ends with a pass that finds none.
    */
-  private void rejectExpired(Sink sink, List<Delivery> next, Set<Long> leftOut) throws Exception {
-    for (int known = -1; known < leftOut.size(); ) {
-      known = leftOut.size();
+  private Set<Long> skipExpired(Sink sink, List<Delivery> next) throws Exception {
+    Set<Long> expired = new HashSet<>();
+    for (int known = -1; known < expired.size() && !terms.accepted().contains(Accept.EXPIRED); ) {
+      known = expired.size();
       for (Delivery each : next) {
-        if (sink.isTooLate(each) && leftOut.add(each.sequence()) && !wasWritten(each)) {
-          recordRejection(subscriber.countExcessRejections(), each, EXPIRED);
+        if (sink.isTooLate(each) && expired.add(each.sequence()) && !wasWritten(each)) {
+          awaitVerdict(subscriber.reportExpired(each), each);
           LOG.warn(
-              "rejected {} of {}: {}",
-              Item.name(each),
-              each.message().orElseThrow().topic(),
-              EXPIRED);
+              "skipped {} of {}: expired", Item.name(each), each.message().orElseThrow().topic());
         }
       }
     }
+    return expired;
   }
 
-  private static void recordRejection(NamedSubscriber as, Delivery delivery, String reason)
-      throws Exception {
+  private static void awaitVerdict(CompletionStage<?> verdict, Delivery delivery) throws Exception {
     try {
-      await(as.reject(delivery, reason));
+      await(verdict);
     } catch (PeerException.NotFound deleted) {
       LOG.warn("the node no longer has {}, so it records no verdict", Item.name(delivery));
     }
@@ -267,12 +258,6 @@ final class Forwarder {
       return false;
     }
     singlyThrough = Math.max(singlyThrough, tried.getLast().sequence());
-    if (tried.size() == 1 && tried.getFirst().isEnvelope() && !hasExplainedEnvelopes) {
-      hasExplainedEnvelopes = true;
-      LOG.warn(
-          "the destination refuses an envelope, which carries the messages of a topic; set"
-              + " 'skip-envelopes: true' to leave envelopes out");
-    }
     return tried.size() == 1 && policy.isLastAttempt(tried.getFirst(), failure.kind());
   }
 
@@ -282,7 +267,7 @@ final class Forwarder {
    */
   private void reject(Delivery delivery, DestinationException refusal) throws Exception {
     String reason = secrets.describe(refusal).replaceAll("\\p{Cc}", " ");
-    recordRejection(subscriber, delivery, reason);
+    awaitVerdict(subscriber.reject(delivery, reason), delivery);
     LOG.warn(
         "rejected {} with sequence {} at attempt {}: {}",
         Item.name(delivery),

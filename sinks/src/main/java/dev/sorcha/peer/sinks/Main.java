@@ -64,8 +64,7 @@ final class Main {
                 : Optional.of(
                     new Forwarder(
                         settings.reading(client, client.subscriber(name)),
-                        settings.selection(),
-                        settings.start(),
+                        settings.terms(),
                         opener.get(),
                         settings.rejectionPolicy(client, opener.get()),
                         secrets));

@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
  * and meanwhile the node reports the subscriber as stuck.
  *
  * <p>That limit is shared by all origins, so it leaves out what a working destination refuses too:
- * an unfit transaction, a message in one of a broker's {@link DeniedTopics}, and an envelope, which
- * any member may publish.
+ * an unfit transaction, and a message in one of a broker's {@link DeniedTopics}.
  *
  * <p>A closed connection may be a mere outage, so it rejects only a message in a denied topic.
  */
@@ -65,7 +64,7 @@ final class RejectionPolicy {
     if (refusals < maxAttempts.getAsInt()) {
       return false;
     }
-    if (kind == Kind.REFUSED && (rejections < maxRejections || refused.isEnvelope())) {
+    if (kind == Kind.REFUSED && rejections < maxRejections) {
       return true;
     }
     inDoubt = Optional.of(refused);
@@ -82,7 +81,7 @@ final class RejectionPolicy {
   }
 
   void onRejected(Delivery rejected, Kind kind) {
-    if (!isOwnFault(rejected, kind) && !rejected.isEnvelope()) {
+    if (!isOwnFault(rejected, kind)) {
       rejections++;
     }
   }

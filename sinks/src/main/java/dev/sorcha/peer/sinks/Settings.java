@@ -2,6 +2,7 @@ package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.sorcha.peer.client.Accept;
 import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.PeerClient;
@@ -17,12 +18,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,13 +39,18 @@ import org.jspecify.annotations.Nullable;
  * @param token token for {@code api}
  * @param apiCa file with the certificates that may sign that of the API
  * @param subscriber name under which the node keeps the cursor
- * @param after cursor with which a new subscriber begins; null for the next transaction
+ * @param after the cursor with which a new subscriber begins, or {@code newest}; null for the
+ *     oldest item
  * @param topics patterns of the topics whose messages are written; null for transactions
  * @param strangers whether to include the messages of keys that were never allowed to publish them
  * @param origins the names or IDs of the only origins whose messages are written; null for all
  * @param validKeysOnly whether the key of a message must have been valid on arrival
  * @param onLate {@code reject} or {@code forward}, for late and reused messages
- * @param skipEnvelopes whether a sink of transactions leaves out those that carry messages
+ * @param onExpired {@code skip} or {@code forward}, for messages whose deadline has passed
+ * @param onRetired {@code reject} or {@code forward}, for the messages of retired keys
+ * @param onGap {@code suspend} or {@code continue}, at a loss of the subscriber's own items
+ * @param skipEnvelopes whether a sink of transactions leaves out those that carry messages; by
+ *     default true
  * @param onFailure {@code retry} or {@code reject}, which is the default only for MQTT
  * @param maxAttempts the number of refusals after which a transaction is rejected
  * @param maxConsecutiveRejections the number of rejections in a row after which the sink only
@@ -56,12 +63,15 @@ record Settings(
     @Nullable String token,
     @Nullable Path apiCa,
     @Nullable String subscriber,
-    @Nullable Long after,
+    @Nullable String after,
     @Nullable List<String> topics,
     @Nullable Boolean strangers,
     @Nullable List<String> origins,
     @Nullable Boolean validKeysOnly,
     @Nullable String onLate,
+    @Nullable String onExpired,
+    @Nullable String onRetired,
+    @Nullable String onGap,
     @Nullable Boolean skipEnvelopes,
     @Nullable String onFailure,
     @Nullable Integer maxAttempts,
@@ -306,23 +316,29 @@ record Settings(
     return name;
   }
 
-  /** Returns where a new subscriber begins; empty for the next transaction. */
-  OptionalLong start() throws ConfigException {
-    if (after != null && after < 0) {
-      throw invalid("after", "0 or more");
+  private NamedSubscriber started(NamedSubscriber named) throws ConfigException {
+    if (after == null) {
+      return named;
     }
-    return after == null ? OptionalLong.empty() : OptionalLong.of(after);
+    if (after.equals("newest")) {
+      return named.startAtNewest();
+    }
+    if (!after.matches("[0-9]{1,18}")) {
+      throw invalid("after", "a whole number from 0, or newest");
+    }
+    return named.startAfter(Long.parseLong(after));
   }
 
-  /** Returns the subscriber with the topics that it reads, if there are any. */
-  NamedSubscriber reading(Peer peer, NamedSubscriber named) throws ConfigException {
+  /** Returns the subscriber with its start, and with the topics that it reads if there are any. */
+  NamedSubscriber reading(Peer peer, NamedSubscriber plain) throws ConfigException {
+    NamedSubscriber named = started(plain);
     if (topics == null) {
       if (origins != null || Boolean.TRUE.equals(validKeysOnly)) {
         throw new ConfigException(
             origins != null ? "origins" : "valid-keys-only",
             "needs 'topics', because plain transactions have no signer");
       }
-      return named;
+      return Boolean.FALSE.equals(skipEnvelopes) ? named.withEnvelopes() : named;
     }
     NamedSubscriber reader = named.topics(source(peer, topics));
     return Boolean.TRUE.equals(countExcessRejections) ? reader.countExcessRejections() : reader;
@@ -353,19 +369,36 @@ record Settings(
     }
   }
 
-  SinkFilter selection() throws ConfigException {
-    SinkFilter messages =
-        switch (Objects.requireNonNullElse(onLate, "reject")) {
-          case "reject" -> SinkFilter.IN_ORDER;
-          case "forward" -> SinkFilter.ALL;
-          default -> throw invalid("on-late", "reject or forward");
-        };
-    if (topics != null) {
-      return messages;
+  Forwarder.Terms terms() throws ConfigException {
+    Set<Accept> accepted = EnumSet.noneOf(Accept.class);
+    if (chooses("on-late", onLate, "reject", "forward")) {
+      accepted.add(Accept.LATE);
     }
-    return Objects.requireNonNullElse(skipEnvelopes, false)
-        ? SinkFilter.WITHOUT_ENVELOPES
-        : SinkFilter.ALL;
+    if (chooses("on-retired", onRetired, "reject", "forward")) {
+      accepted.add(Accept.RETIRED);
+    }
+    if (chooses("on-gap", onGap, "suspend", "continue")) {
+      accepted.add(Accept.LOSS);
+    }
+    if (chooses("on-expired", onExpired, "skip", "forward")) {
+      if (mqtt != null) {
+        throw invalid(
+            "on-expired",
+            "skip, because a broker's devices could not tell that a message has expired");
+      }
+      accepted.add(Accept.EXPIRED);
+    }
+    // Devices would carry out all stored commands again, or else silently miss them.
+    return new Forwarder.Terms(accepted, mqtt != null && after == null);
+  }
+
+  /** Returns whether a key has the other of its two values. */
+  private static boolean chooses(String key, @Nullable String given, String usual, String other)
+      throws ConfigException {
+    if (given != null && !given.equals(usual) && !given.equals(other)) {
+      throw invalid(key, usual + " or " + other);
+    }
+    return other.equals(given);
   }
 
   /** Returns the number of refusals after which a transaction is rejected; empty for never. */
@@ -413,6 +446,12 @@ record Settings(
     }
     if (topics == null && onLate != null) {
       warnings.add(new ConfigException("on-late", "has no effect without 'topics'"));
+    }
+    if (topics == null && onExpired != null) {
+      warnings.add(new ConfigException("on-expired", "has no effect without 'topics'"));
+    }
+    if (topics == null && onRetired != null) {
+      warnings.add(new ConfigException("on-retired", "has no effect without 'topics'"));
     }
     if (topics == null && countExcessRejections != null) {
       warnings.add(

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import dev.sorcha.peer.client.Delivery;
+import dev.sorcha.peer.client.Message;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,9 +34,9 @@ interface Sink extends AutoCloseable {
     return maxBatchSize();
   }
 
-  /** Whether a delivery must be rejected as expired. By default, a sink passes the deadline on. */
+  /** Whether a delivery has expired, as far as this destination is concerned. */
   default boolean isTooLate(Delivery delivery) {
-    return false;
+    return delivery.message().filter(Message::isExpired).isPresent();
   }
 
   /** Returns what the destination itself knows of its newest transactions; empty if nothing. */

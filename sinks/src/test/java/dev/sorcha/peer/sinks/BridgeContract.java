@@ -107,7 +107,8 @@ abstract class BridgeContract {
             .replace("/var/lib/sorcha-peer", node.dataFolder().toString())
             .replace("mqtt://127.0.0.1", broker.url())
             .replace("origins: [hub]", "origins: [" + node.id() + "]");
-    Program bridge = bridge(example.replace("linger: 1s", "linger: 1h") + "after: 0\n");
+    Program bridge =
+        bridge(example.replace("linger: 1s", "linger: 1h").replace("after: newest", "after: 0"));
     bridge.awaitText("subscribed to", 2);
 
     // With QoS 1, the route would end the batch to see whether the broker holds further ones back.
@@ -124,7 +125,7 @@ abstract class BridgeContract {
 
     // The bridge stores what it has gathered before it stops.
     assertThat(bridge.stop()).isEqualTo(143);
-    bridge(example);
+    bridge(example.replace("after: newest", ""));
     assertThat(texts(node, "readings.aurora", 501).subList(1, 501)).isEqualTo(numbers(0, 500));
   }
 

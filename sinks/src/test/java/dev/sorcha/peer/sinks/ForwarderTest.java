@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -96,8 +96,7 @@ final class ForwarderTest {
     Forwarder forwarder =
         new Forwarder(
             client.subscriber("sink"),
-            SinkFilter.ALL,
-            OptionalLong.of(0),
+            new Forwarder.Terms(Set.of(), false),
             () -> sink,
             new RejectionPolicy(maxAttempts, 2, Optional.empty()),
             secrets);
@@ -195,26 +194,6 @@ final class ForwarderTest {
 
     await().until(() -> stored.contains("end"));
     assertThat(stored).containsExactly("first", "last", "end");
-  }
-
-  @Test
-  void refusedEnvelopesNeitherCountTowardsTheLimitNorWaitAtIt() throws Exception {
-    for (String invalid : List.of("poison 2", "poison 3")) {
-      submit(invalid);
-      client.topic("stock").publish("12 left").toCompletableFuture().join();
-    }
-    submit("end");
-    List<String> valid = List.of("first", "last", "end");
-    var _ =
-        forward(
-            OptionalInt.of(1),
-            batch -> {
-              if (!valid.containsAll(batch)) {
-                throw DestinationException.refused("invalid");
-              }
-            });
-    await().atMost(Duration.ofMinutes(1)).until(() -> stored.contains("end"));
-    assertThat(stored).isEqualTo(valid);
   }
 
   @Test

@@ -54,9 +54,9 @@ final class MqttExpiryIT {
       assertThat(Long.parseLong(lines.getFirst().substring("hour:".length())))
           .isBetween(3_300L, 3_599L);
       assertThat(lines.getLast()).isEqualTo("plain:");
-      assertThat(NodeServices.of(rig.node.peer()).rejections().list("mqtt", 0))
-          .map(it -> it.reason())
-          .containsExactly("expired", "expired");
+      var services = NodeServices.of(rig.node.peer());
+      until(() -> services.subscriberControl().views().getFirst().expired() == 2);
+      assertThat(services.rejections().list("mqtt", 0)).isEmpty();
     }
   }
 

@@ -88,8 +88,7 @@ final class Program implements AutoCloseable {
       }
       example = example.replace(change.getKey(), change.getValue());
     }
-    String begin = example.contains("\nafter: 0") ? "" : "after: 0\n";
-    Path file = Files.writeString(root.resolve(section + ".yaml"), example + begin + lines);
+    Path file = Files.writeString(root.resolve(section + ".yaml"), example + lines);
     return java(root.resolve(section + ".log"), "dev.sorcha.peer.sinks.Main", file.toString());
   }
 

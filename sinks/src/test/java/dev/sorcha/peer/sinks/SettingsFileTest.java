@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.sorcha.peer.client.Accept;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.sinks.Settings.ConfigException;
 import java.nio.charset.StandardCharsets;
@@ -39,12 +40,11 @@ final class SettingsFileTest {
         catchThrowableOfType(
             ConfigException.class,
             () -> {
-              settings.start();
               settings.rejectAfter();
               if (settings.hasSink()) {
                 settings.opener();
               }
-              settings.selection();
+              settings.terms();
               try (PeerClient client = settings.client()) {
                 settings.reading(client, client.subscriber("a"));
                 settings.importers(client, Secrets.of(settings));
@@ -78,8 +78,8 @@ final class SettingsFileTest {
             """
                 .formatted(root, onLate, onFailure, linger));
 
-    assertThat(settings.selection())
-        .isEqualTo(onLate.equals("forward") ? SinkFilter.ALL : SinkFilter.IN_ORDER);
+    assertThat(settings.terms().accepted().contains(Accept.LATE))
+        .isEqualTo(onLate.equals("forward"));
     assertThat(settings.rejectAfter().isPresent()).isEqualTo(onFailure.equals("reject"));
     assertThat(settings.opener()).isNotNull();
     try (PeerClient client = settings.client()) {
@@ -148,16 +148,19 @@ final class SettingsFileTest {
         "after: 1~file:~  after: 2 | 3: file.after: unknown key",
         "after: 1~webhook: {secret:hunter2} | 2: webhook.secret: unknown key",
         "subscriber: a~subscriber: b | 2: subscriber: appears twice",
-        "subscriber: a~after: hunter2 | 2: after: not valid (expected: a whole number)",
+        "subscriber: a~after: hunter2~data-dir: a~file: {folder: b} | 2: after: not valid"
+            + " (expected: a whole number",
         "after: 1~subscriber: ${NONE} | 2: subscriber: ${NONE} is not set",
         "[] | 1: not valid (expected: keys and values)",
         "`` | 1: not valid",
         "null | 1: empty",
         "after: 1~token: @hunter2 | 2: not valid YAML",
         "file: {folder: a}~subscriber: Billing | 2: subscriber: not valid",
-        "subscriber: a~after: -1 | 2: after: not valid",
+        "subscriber: a~after: -1~data-dir: a~file: {folder: b} | 2: after: not valid",
         "subscriber: a~on-failure: skip | 2: on-failure: not valid",
         "subscriber: a~file: {folder: a}~on-late: skip | 3: on-late: not valid",
+        "subscriber: a~file: {folder: a}~on-gap: skip | 3: on-gap: not valid",
+        "subscriber: a~mqtt: {url: 'mqtt://b'}~on-expired: forward | 3: on-expired: not valid",
         "subscriber: a~strangers: some | 2: strangers: not valid (expected: true or false)",
         "subscriber: a~file: {folder: a}~data-dir: b~topics: a* | 4: topics: not valid",
         "subscriber: a~file: {folder: a}~data-dir: b~topics: [] | 4: topics: not valid",
@@ -266,6 +269,13 @@ final class SettingsFileTest {
         .containsExactly("orders", "stock.*");
     assertThat(read("topics: orders, ${NONE:-stock}.*").topics())
         .containsExactly("orders, stock.*");
+  }
+
+  @Test
+  void sinkAcceptsOnlyWhatItsKeysName() throws Exception {
+    assertThat(read("topics: a").terms().accepted()).isEmpty();
+    assertThat(read("on-retired: forward").terms().accepted()).containsExactly(Accept.RETIRED);
+    assertThat(read("on-gap: continue").terms().accepted()).containsExactly(Accept.LOSS);
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.Receipt;
+import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.sinks.Destination.Entry;
 import dev.sorcha.peer.sinks.Destination.Stored;
@@ -58,7 +59,11 @@ final class SinksIT {
   }
 
   private Program sink(Destination destination) throws IOException {
-    Program sink = Program.sink(root, network.node(0).dataFolder(), destination);
+    return sink(destination, "");
+  }
+
+  private Program sink(Destination destination, String lines) throws IOException {
+    Program sink = Program.sink(root, network.node(0).dataFolder(), destination, lines);
     started.add(sink);
     return sink;
   }
@@ -112,7 +117,11 @@ final class SinksIT {
     awaitAll(accepted, folder);
     assertThat(Base64.getDecoder().decode(folder.data().getFirst())).asString().startsWith("order");
 
-    accepted.addAll(submitAfterALoss(accepted));
+    List<Entry> afterTheLoss = submitAfterALoss(accepted);
+    sink.awaitText("sorcha-peer subscribers resume archive", 1);
+    assertThat(folder.entries()).as("until the operator has accepted the loss").isEqualTo(accepted);
+    NodeServices.of(network.node(0).peer()).subscribers().resume("archive");
+    accepted.addAll(afterTheLoss);
     awaitAll(accepted, folder);
 
     sink(new FileDestination(root.resolve("others")));
@@ -147,7 +156,7 @@ final class SinksIT {
   void natsHasEachTransactionAndGapOnceAfterKills() throws Exception {
     assumeTrue(NatsDestination.isInstalled(), "nats-server is not installed");
     try (NatsDestination nats = NatsDestination.start(root.resolve("nats"))) {
-      Program sink = sink(nats);
+      Program sink = sink(nats, "on-gap: continue\n");
       List<Entry> accepted = new ArrayList<>(submit(0, 300));
       await().until(() -> !nats.entries().isEmpty());
       sink.restart();
@@ -169,7 +178,7 @@ final class SinksIT {
   @Test
   void kafkaHasEachTransactionAndGapOnceAfterKills() throws Exception {
     try (KafkaDestination kafka = KafkaDestination.start(root.resolve("kafka"))) {
-      Program sink = sink(kafka);
+      Program sink = sink(kafka, "on-gap: continue\n");
       List<Entry> accepted = new ArrayList<>(submit(0, 300));
       await().atMost(60, TimeUnit.SECONDS).until(() -> !kafka.entries().isEmpty());
       sink.restart();

@@ -110,17 +110,19 @@ final class TopicSinkTest {
   private Future<?> start(String name, String lines, UnaryOperator<Sink.Opener> replacement)
       throws Exception {
     String text =
-        "subscriber: %s\nafter: 0\nfile: {folder: '%s'}\n%s"
-            .formatted(name, root.resolve(name), lines);
+        "subscriber: %s\nfile: {folder: '%s'}\n%s".formatted(name, root.resolve(name), lines);
     Settings settings =
         new SettingsFile(Files.writeString(root.resolve("sink.yaml"), text)).read(Map.of());
+    return start(settings, replacement.apply(settings.opener()));
+  }
+
+  private Future<?> start(Settings settings, Sink.Opener opener) throws Exception {
     Forwarder forwarder =
         new Forwarder(
-            settings.reading(client, client.subscriber(name)),
-            settings.selection(),
-            settings.start(),
-            replacement.apply(settings.opener()),
-            settings.rejectionPolicy(client, settings.opener()),
+            settings.reading(client, client.subscriber(settings.subscriberName())),
+            settings.terms(),
+            opener,
+            settings.rejectionPolicy(client, opener),
             Secrets.of(settings));
     started.add(forwarder);
     return threads.submit(() -> {
@@ -148,11 +150,13 @@ final class TopicSinkTest {
   }
 
   @Test
-  void expiredMessageIsWrittenWithItsDeadlineAndFlag() throws Exception {
+  void expiredMessageIsWrittenOnlyOnRequestAndThenWithItsDeadlineAndFlag() throws Exception {
     network.node(0).publish("stock", OutgoingMessage.of("5").withExpiry(Instant.ofEpochMilli(7)));
     publish("stock", "4");
-    var _ = start("erp", "topics: stock");
+    var _ = start("valve", "topics: stock");
+    var _ = start("erp", "topics: stock\non-expired: forward");
 
+    assertThat(awaitLines("valve/messages", "4")).hasSize(1);
     assertThat(awaitLines("erp/messages", "4"))
         .satisfiesExactly(
             line -> assertThat(line.toString()).contains("\"expiresAt\":7,\"expired\":true"),
@@ -160,7 +164,36 @@ final class TopicSinkTest {
   }
 
   @Test
-  void messageThatExpiresDuringAnotherRejectionIsRejectedAndNotLost() throws Exception {
+  void sinkThatStartsAtTheNewestLeavesTheStoredMessagesOut() throws Exception {
+    publish("stock", "5");
+    var _ = network.node(0).awaitMessages("stock", 1);
+    var _ = start("news", "topics: stock\nafter: newest");
+    await().until(() -> !client.subscribers().toCompletableFuture().join().isEmpty());
+    publish("stock", "4");
+
+    assertThat(awaitLines("news/messages", "4")).hasSize(1);
+  }
+
+  @Test
+  void newBridgeToABrokerNeedsAStartButAKnownOneDoesNot() throws Exception {
+    String text =
+        "subscriber: mqtt\ntopics: stock\nmqtt: {url: 'mqtt://127.0.0.1', to-broker: out}";
+    Settings settings =
+        new SettingsFile(Files.writeString(root.resolve("sink.yaml"), text)).read(Map.of());
+    Sink.Opener files =
+        () -> new FileSink(root, "messages", 1_000, Optional.empty(), InstantSource.system());
+
+    assertThatThrownBy(start(settings, files)::get).hasMessageContaining("after: missing");
+    assertThat(client.subscribers().toCompletableFuture().join()).isEmpty();
+
+    client.topic("stock").subscriber("mqtt").consume(_ -> {}).close();
+    publish("stock", "5");
+    var _ = start(settings, files);
+    assertThat(awaitLines("messages", "5")).hasSize(1);
+  }
+
+  @Test
+  void messageThatExpiresWhileAnotherIsReportedIsCountedAndNotLost() throws Exception {
     List.of("early", "past", "last").forEach(text -> publish("stock", text));
     List<String> stored = new CopyOnWriteArrayList<>();
     Sink sink =
@@ -194,9 +227,9 @@ final class TopicSinkTest {
 
     await().atMost(Duration.ofMinutes(1)).until(() -> stored.contains("last"));
     assertThat(stored).doesNotContain("early", "past");
-    assertThat(rejections("erp").get("rejections"))
-        .hasSize(3 - stored.size())
-        .allMatch(it -> it.get("reason").asString().equals("expired"));
+    assertThat(rejections("erp").get("rejections")).isEmpty();
+    var subscribers = NodeServices.of(network.node(0).peer()).subscriberControl();
+    await().until(() -> subscribers.views().getFirst().expired() == 3 - stored.size());
   }
 
   @Test
@@ -375,12 +408,12 @@ final class TopicSinkTest {
   }
 
   @Test
-  void sinkOfTransactionsLeavesEnvelopesOutOnlyOnRequest() throws Exception {
+  void sinkOfTransactionsWritesEnvelopesOnlyOnRequest() throws Exception {
     String envelope = publish("stock", "5").envelope();
     String plain = network.node(0).submit("plain".getBytes(UTF_8));
 
-    var _ = start("all", "");
-    var _ = start("plain", "skip-envelopes: true");
+    var _ = start("all", "skip-envelopes: false");
+    var _ = start("plain", "");
 
     assertThat(awaitLines("all/transactions", "plain"))
         .map(it -> it.get("hash").asString())
