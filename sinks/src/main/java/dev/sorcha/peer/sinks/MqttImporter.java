@@ -69,7 +69,11 @@ final class MqttImporter implements Runnable {
 
     record Skipped(Skip reason) implements Step {}
 
+    /** No key of a table can have its topic. */
     record Unfit(String detail) implements Step {}
+
+    /** A marker takes its place, because no header can have its topic. */
+    record Marked(CompletableFuture<?> receipt, String detail) implements Step {}
 
     record StoredBefore() implements Step {}
   }
@@ -291,12 +295,24 @@ final class MqttImporter implements Runnable {
     try {
       converted = OutgoingMessage.of(message.payload()).withHeader(NAME_HEADER, message.topic());
     } catch (IllegalArgumentException unfit) {
-      return new Step.Unfit("its topic does not fit into a header: " + unfit.getMessage());
+      return new Step.Marked(
+          publishMarker(message), "its topic does not fit into a header: " + unfit.getMessage());
     }
     if (route.mode() == Mode.EXPIRING_MESSAGES && message.expiresAt().isPresent()) {
       converted = converted.withExpiry(message.expiresAt().get());
     }
     return new Step.Sent(topic.publish(converted).toCompletableFuture());
+  }
+
+  /** Publishes what tells readers of a gap in place of a message. */
+  private CompletableFuture<?> publishMarker(MqttArrival message) {
+    OutgoingMessage marker = OutgoingMessage.tooLarge(message.payload().length);
+    try {
+      marker = marker.withHeader(NAME_HEADER, message.topic());
+    } catch (IllegalArgumentException unfit) {
+      // The gap matters more than the name, which the log has.
+    }
+    return topic.publish(marker).toCompletableFuture();
   }
 
   /** Counts a message once its fate is final. Returns false if the node has refused only it. */
@@ -313,6 +329,10 @@ final class MqttImporter implements Runnable {
       }
       case Step.Skipped(var reason) -> report.onSkipped(message, reason);
       case Step.Unfit(var detail) -> report.onUnfit(message, Skip.UNFIT_TOPIC, detail);
+      case Step.Marked(var receipt, var detail) -> {
+        requireStored(receipt);
+        report.onUnfit(message, Skip.UNFIT_TOPIC, detail);
+      }
       case Step.StoredBefore _ -> {}
     }
     return true;
@@ -341,9 +361,23 @@ final class MqttImporter implements Runnable {
     }
   }
 
-  private void skipOrThrow(MqttArrival message, PeerException refusal) {
+  private void requireStored(CompletableFuture<?> receipt)
+      throws IOException, InterruptedException {
+    Optional<PeerException> refusal = await(receipt);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  private void skipOrThrow(MqttArrival message, PeerException refusal)
+      throws IOException, InterruptedException {
     if (refusal.status() != TOO_LARGE || refusal.isNotSent()) {
       throw refusal;
+    }
+    if (route.mode() != Mode.TABLE) {
+      CompletableFuture<?> receipt = publishMarker(message);
+      var _ = topic.flush();
+      requireStored(receipt);
     }
     report.onUnfit(message, Skip.TOO_LARGE, secrets.describe(refusal));
   }

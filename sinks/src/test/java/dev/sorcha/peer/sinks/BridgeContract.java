@@ -166,6 +166,10 @@ abstract class BridgeContract {
     bridge.start();
 
     assertThat(texts(node, "readings", 200)).isEqualTo(numbers(0, 200));
+    assertThat(node.awaitMessages("readings", 200))
+        .filteredOn(it -> it.gap().isPresent())
+        .map(it -> it.gap().orElseThrow().cause() + " before " + it.text())
+        .containsExactly("too_large before 0", "too_large before 100");
     assertThat(bridge.output().lines().filter(line -> line.contains("skipped a message")))
         .satisfiesExactly(
             line -> assertThat(line).contains("does not fit into a header").hasSizeLessThan(500),
