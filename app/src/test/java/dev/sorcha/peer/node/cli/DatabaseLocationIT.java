@@ -93,6 +93,22 @@ final class DatabaseLocationIT {
   }
 
   @Test
+  void settingThatReturnsAfterARestoreStrandsNoOutbox() throws Exception {
+    PeerNode old = start("old", OUTSIDE);
+    Transaction before = submit(old, "before the backup");
+    succeeds("old", "backup", file("monday.tar"));
+    old.close();
+    succeeds("new", "restore", file("monday.tar"));
+    PeerNode withoutSetting = start("new");
+    Transaction after = submit(withoutSetting, "after the restore");
+    withoutSetting.close();
+
+    start("new", OUTSIDE);
+
+    assertThat(outbox("new")).containsExactly(before.id().hex(), after.id().hex());
+  }
+
+  @Test
   void messageRescuedInAPrivateNetworkWaitsInTheOutboxAfterARestart() throws Exception {
     succeeds("old", "network", "create", "acme");
     PeerNode old = start("old", OUTSIDE);

@@ -77,18 +77,7 @@ public final class Storage {
     Path configured = settings.queueFile();
     DatabaseLocation location = DatabaseLocation.of(dataDir);
     Path queueFile = location.choose(configured);
-    TransactionStore store;
-    try {
-      store = factory.open(dataDir, queueFile, config, sink, committed);
-    } catch (StoreException unusable) {
-      if (queueFile.equals(configured)) {
-        throw unusable;
-      }
-      // A database that the settings do not name must not prevent the start.
-      log.warn("the node uses {}, because {}", configured, unusable.getMessage());
-      queueFile = configured;
-      store = factory.open(dataDir, queueFile, config, sink, committed);
-    }
+    TransactionStore store = factory.open(dataDir, queueFile, config, sink, committed);
     var _ = context.parts().add(store).failure().thenAccept(context.stop()::failed);
     try {
       location.record(queueFile, configured);

@@ -6,7 +6,7 @@ public final class FileNames {
   /** The database beside the log. An operator may choose another path for it. */
   public static final String QUEUE = "tx_queue.db";
 
-  /** Where {@value #QUEUE} is, unless it is in its default place. */
+  /** Where {@value #QUEUE} is. */
   public static final String LOCATION = "database-location.json";
 
   /** The database of known peers. */

@@ -16,23 +16,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a data folder remembers about its database, and the choice that a start makes from it. The
- * first rule that applies decides:
+ * What a data folder remembers about its database. A folder keeps the database of its last start or
+ * restore, whatever the settings say later, because another one would lack its outbox.
  *
- * <ol>
- *   <li>If the last database is gone, or is outside a folder that was moved or copied, the node
- *       uses the configured one. A copy must not take the database of its original.
- *   <li>After a restore, and while the setting is unchanged, it continues with the last database.
- *   <li>It does the same if the setting names a database that an earlier start has passed over,
- *       such as the one from before a restore.
- *   <li>If a changed setting names an existing database, it uses that one.
- *   <li>If a setting leads from one place outside the folder to another, it begins a database
- *       there.
- *   <li>Otherwise it continues with the last database, instead of beginning an empty one.
- * </ol>
+ * <p>The settings decide only if that database is gone, is in use by another node, or is outside a
+ * folder that was moved or copied: a copy must not take the database of its original.
  *
- * <p>No file is moved or deleted, so a crash cannot leave a database in pieces. A folder whose only
- * database is in the default place has no {@link LocationFile}.
+ * <p>No file is moved or deleted, so a crash cannot leave a database in pieces.
  */
 public final class DatabaseLocation {
 
@@ -42,15 +32,15 @@ public final class DatabaseLocation {
   private final Path dataDir;
   private final Path folder;
   private final Path inFolder;
+  private final Optional<LocationFile> recorded;
   private final LocationFile last;
 
   private DatabaseLocation(Path dataDir) {
     this.dataDir = dataDir;
     this.folder = real(dataDir);
     this.inFolder = folder.resolve(FileNames.QUEUE);
-    this.last =
-        LocationFile.read(dataDir)
-            .orElseGet(() -> file(isRestored() ? Optional.empty() : Optional.of(""), inFolder));
+    this.recorded = LocationFile.read(dataDir);
+    this.last = recorded.orElseGet(() -> file(inFolder, List.of()));
   }
 
   /** Reads what a folder remembers, without changing anything. */
@@ -61,10 +51,7 @@ public final class DatabaseLocation {
   /** Records where a restore has put the database, in place of what the backup remembered. */
   public static void recordRestored(Path dataDir, Path queueFile) throws IOException {
     Files.deleteIfExists(dataDir.resolve(FileNames.LOCATION));
-    DatabaseLocation location = of(dataDir);
-    if (!isSame(queueFile, location.inFolder)) {
-      location.file(Optional.empty(), queueFile).write(dataDir);
-    }
+    of(dataDir).file(queueFile, List.of()).write(dataDir);
   }
 
   /** Returns the database that the last start or restore used, whether or not it still exists. */
@@ -79,15 +66,10 @@ public final class DatabaseLocation {
 
   /** Returns the database that a start should open. */
   public Path choose(Path configured) {
-    if (!hasLastUsed() || isSame(lastUsed(), configured)) {
-      return configured;
-    }
-    String setting = settingOf(configured);
-    if (last.setting().map(setting::equals).orElse(true) || wasPassedOver(configured)) {
-      return lastUsed();
-    }
-    boolean isOtherPlace = last.used().isAbsolute() && !setting.isEmpty();
-    return exists(configured) || isOtherPlace ? configured : lastUsed();
+    // A folder of an earlier version may have no record. It has then used the configured database.
+    boolean isConfiguredOwn = recorded.isEmpty() && exists(configured) && !isRestored();
+    boolean keepsLast = hasLastUsed() && !isConfiguredOwn && !isHeld(placeOf(lastUsed()));
+    return keepsLast && !isSame(lastUsed(), configured) ? lastUsed() : configured;
   }
 
   /** Returns the other databases of this folder that hold transactions, and that no node uses. */
@@ -97,13 +79,8 @@ public final class DatabaseLocation {
 
   /** Records a start. It must follow the opening of the database, and precede any submission. */
   public void record(Path used, Path configured) throws IOException {
-    List<Path> others = others(used, configured);
-    List<Path> passedOver =
-        others.stream().filter(it -> isSame(it, configured) || wasPassedOver(it)).toList();
-    LocationFile now = file(Optional.of(settingOf(configured)), used, others, passedOver);
-    if (now.equals(file(Optional.of(""), inFolder))) {
-      Files.deleteIfExists(dataDir.resolve(FileNames.LOCATION));
-    } else if (!now.equals(last)) {
+    LocationFile now = file(used, others(used, configured));
+    if (!recorded.equals(Optional.of(now))) {
       now.write(dataDir);
     }
   }
@@ -111,10 +88,6 @@ public final class DatabaseLocation {
   /** Whether a database, or at least its log, is at this place. */
   public static boolean exists(Path queueFile) {
     return Files.isRegularFile(queueFile) || holdsTransactions(queueFile);
-  }
-
-  private boolean wasPassedOver(Path queueFile) {
-    return last.passedOver().stream().anyMatch(it -> isSame(folder.resolve(it), queueFile));
   }
 
   private List<Path> others(Path used, Path configured) {
@@ -131,28 +104,13 @@ public final class DatabaseLocation {
         .toList();
   }
 
-  private LocationFile file(Optional<String> setting, Path used) {
-    return file(setting, used, List.of(), List.of());
-  }
-
-  private LocationFile file(
-      Optional<String> setting, Path used, List<Path> unused, List<Path> passedOver) {
-    return new LocationFile(
-        folder,
-        setting,
-        portable(used),
-        unused.stream().map(this::portable).toList(),
-        passedOver.stream().map(this::portable).toList());
+  private LocationFile file(Path used, List<Path> unused) {
+    return new LocationFile(folder, portable(used), unused.stream().map(this::portable).toList());
   }
 
   private Path portable(Path queueFile) {
     Path place = placeOf(queueFile);
     return place.startsWith(folder) ? folder.relativize(place) : place;
-  }
-
-  /** A relative setting counts as unchanged if only the working directory has changed. */
-  private String settingOf(Path configured) {
-    return placeOf(configured).equals(inFolder) ? "" : configured.normalize().toString();
   }
 
   private boolean isRestored() {

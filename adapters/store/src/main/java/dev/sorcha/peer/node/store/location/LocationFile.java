@@ -21,14 +21,10 @@ import tools.jackson.databind.node.ObjectNode;
  * that it moves with the folder. All other paths are absolute.
  *
  * @param folder where the data folder was, which shows whether it has been moved or copied
- * @param setting the text of PersistencePath at the last start, or an empty text for the default;
- *     absent between a restore and the first start
  * @param used the database of the last start or restore
  * @param unused other databases of this folder that had transactions
- * @param passedOver those of them that a start did not use although the setting named them
  */
-record LocationFile(
-    Path folder, Optional<String> setting, Path used, List<Path> unused, List<Path> passedOver) {
+record LocationFile(Path folder, Path used, List<Path> unused) {
 
   private static final Logger log = LoggerFactory.getLogger(LocationFile.class);
 
@@ -46,10 +42,8 @@ record LocationFile(
       return Optional.of(
           new LocationFile(
               path(json.required("folder"), dataDir),
-              json.optional("setting").map(JsonNode::stringValue),
               path(json.required("used"), dataDir),
-              paths(json.required("unused"), dataDir),
-              paths(json.path("passedOver"), dataDir)));
+              paths(json.required("unused"), dataDir)));
     } catch (IOException | JacksonException | InvalidPathException unusable) {
       log.warn("{} cannot be read, so the settings alone say where the database is", file);
       return Optional.empty();
@@ -69,10 +63,8 @@ record LocationFile(
     ObjectNode json = JsonMapper.shared().createObjectNode();
     json.put("schema", "database-location/v1");
     json.put("folder", folder.toString());
-    setting.ifPresent(text -> json.put("setting", text));
     json.put("used", used.toString());
     unused.stream().map(Path::toString).forEach(json.putArray("unused")::add);
-    passedOver.stream().map(Path::toString).forEach(json.putArray("passedOver")::add);
     PrivateFile.write(dataDir.resolve(FileNames.LOCATION), json + "\n");
   }
 }

@@ -21,7 +21,6 @@ final class DatabaseLocationTest {
   private Path folder;
   private Path inside;
   private Path outside;
-  private Path elsewhere;
   private List<Path> unused = List.of();
 
   @BeforeEach
@@ -31,7 +30,6 @@ final class DatabaseLocationTest {
     Files.createFile(folder.resolve(FileNames.LOCK));
     inside = folder.resolve(FileNames.QUEUE);
     outside = root.resolve("data/tx_queue.db");
-    elsewhere = root.resolve("disk/ledger.db");
   }
 
   private static void fill(Path database) throws IOException {
@@ -50,11 +48,17 @@ final class DatabaseLocationTest {
     return used;
   }
 
-  @Test
-  void defaultPlaceNeedsNoRecord() throws IOException {
-    assertThat(start(inside)).isEqualTo(inside);
-    assertThat(start(inside)).isEqualTo(inside);
-    assertThat(folder.resolve(FileNames.LOCATION)).doesNotExist();
+  @ParameterizedTest
+  @ValueSource(strings = {"node/tx_queue.db", "disk/ledger.db"})
+  void folderKeepsItsDatabaseWhateverTheSettingNamesLater(String place) throws IOException {
+    Path first = root.resolve(place);
+    start(first);
+    fill(outside);
+
+    for (Path configured : List.of(outside, root.resolve("empty/tx_queue.db"), inside, outside)) {
+      assertThat(start(configured)).as("with %s", configured).isEqualTo(first);
+      assertThat(unused).containsExactly(outside);
+    }
   }
 
   @Test
@@ -76,73 +80,48 @@ final class DatabaseLocationTest {
     assertThat(unused).isEmpty();
   }
 
-  @Test
-  void restoredDatabaseStaysInUseUntilTheSettingNamesAnotherOne() throws IOException {
-    fill(outside);
-    fill(elsewhere);
-    DatabaseLocation.recordRestored(folder, elsewhere);
-
-    assertThat(start(outside)).isEqualTo(elsewhere);
-    assertThat(start(outside)).isEqualTo(elsewhere);
-    assertThat(unused).containsExactly(outside);
-    fill(inside);
-    assertThat(start(inside)).isEqualTo(inside);
-    assertThat(unused).containsExactly(elsewhere, outside);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"node/tx_queue.db", "disk/ledger.db"})
   void databaseFromBeforeARestoreStaysUnusedWhenTheSettingReturns(String place) throws IOException {
     Path restored = root.resolve(place);
     fill(outside);
     fill(restored);
-    // The first start after the restore.
-    DatabaseLocation.of(folder).record(restored, outside);
+    DatabaseLocation.recordRestored(folder, restored);
     Path link = Files.createSymbolicLink(root.resolve("link"), root.resolve("data"));
 
-    for (Path configured :
-        List.of(outside, inside, outside, restored, outside, link.resolve(FileNames.QUEUE))) {
+    assertThat(start(inside)).isEqualTo(restored);
+    for (Path configured : List.of(outside, inside, restored, link.resolve(FileNames.QUEUE))) {
       assertThat(start(configured)).as("with %s", configured).isEqualTo(restored);
       assertThat(unused).containsExactly(outside);
     }
   }
 
   @Test
-  void databaseThatWasPassedOverCanStillBeChosen() throws IOException {
+  void recordOfVersion050KeepsTheNodeOffTheOlderDatabase() throws IOException {
     fill(outside);
     fill(inside);
-    DatabaseLocation.of(folder).record(inside, outside);
-    Files.delete(folder.resolve(FileNames.LOCATION));
+    Files.writeString(
+        folder.resolve(FileNames.LOCATION),
+        """
+        {"schema":"database-location/v1","folder":"/srv/bakery/hub/peer-data",
+         "setting":"data/tx_queue.db","used":"tx_queue.db",
+         "unused":["/srv/bakery/hub/data/tx_queue.db"],
+         "passedOver":["/srv/bakery/hub/data/tx_queue.db"]}
+        """);
 
-    assertThat(start(outside)).isEqualTo(outside);
-    assertThat(unused).containsExactly(inside);
-  }
-
-  @Test
-  void correctedSettingReturnsToTheEarlierDatabase() throws IOException {
-    start(outside);
-    start(elsewhere);
-
-    assertThat(start(outside)).isEqualTo(outside);
-    assertThat(unused).containsExactly(elsewhere);
-  }
-
-  @Test
-  void anotherOutsidePlaceIsObeyedAndTheEarlierOneStaysReported() throws IOException {
-    start(outside);
-
-    assertThat(start(elsewhere)).isEqualTo(elsewhere);
-    assertThat(start(elsewhere)).isEqualTo(elsewhere);
+    assertThat(start(outside)).isEqualTo(inside);
+    assertThat(start(outside)).isEqualTo(inside);
     assertThat(unused).containsExactly(outside);
   }
 
   @Test
-  void crashBeforeTheRecordLeavesTheEarlierDatabaseReported() throws IOException {
+  void movedDatabaseIsFoundWhereTheSettingSays() throws IOException {
     start(outside);
-    fill(DatabaseLocation.of(folder).choose(elsewhere));
+    Path moved = Files.move(root.resolve("data"), root.resolve("disk")).resolve(FileNames.QUEUE);
 
-    assertThat(start(elsewhere)).isEqualTo(elsewhere);
-    assertThat(unused).containsExactly(outside);
+    assertThat(start(moved)).isEqualTo(moved);
+    assertThat(start(outside)).isEqualTo(moved);
+    assertThat(unused).isEmpty();
   }
 
   @Test
