@@ -2,7 +2,6 @@ package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.config.NodeConfig;
-import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
@@ -36,8 +35,6 @@ import dev.sorcha.peer.node.metrics.EventLines;
 import dev.sorcha.peer.node.monitoring.Monitoring;
 import dev.sorcha.peer.node.monitoring.NodeSpans;
 import dev.sorcha.peer.node.network.LocalMember;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.RestoreMark;
 import dev.sorcha.peer.node.network.enrollment.JoinAtStart;
 import dev.sorcha.peer.node.origins.KeyDirectory;
 import dev.sorcha.peer.node.otlp.OtlpNode;
@@ -47,7 +44,6 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.store.peers.PeersFile;
-import dev.sorcha.peer.node.store.sequence.SequenceMark;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.trust.NetworkSetup;
@@ -146,41 +142,13 @@ final class Assembly {
     NetworkSetup setup =
         NetworkSetup.of(directory.path(), settings.security(), context.wallClock());
     Purposes.require(directory.path(), setup.purposes(settings));
-    markRestoredMembership(directory.path(), setup);
+    Rollbacks.markRestoredMembership(directory.path(), setup, context.wallClock().instant());
     if (setup.isLeaf()) {
       requireRoomForPackedEnvelopes();
     }
     new StartReport(context, setup).identity(directory.path());
     OtlpNode otlp = new OtlpNode(setup.identity().id(), settings.name(), PeerNode.VERSION);
     return new Self(directory, setup, setup.roles(settings.roles()), otlp);
-  }
-
-  /**
-   * Tells the membership of a restore before the store opens and overwrites the evidence. An old
-   * copy of a folder lacks its sequence mark. So does a new folder, but that has no invitations.
-   */
-  private void markRestoredMembership(Path dataDir, NetworkSetup setup) throws IOException {
-    if (setup.network().isEmpty()) {
-      return;
-    }
-    PrivateNetwork network = setup.network().get();
-    Roster roster = setup.rules().statements().orElseThrow().roster();
-    SequenceMark.State mark;
-    try {
-      mark = SequenceMark.stateOf(dataDir.resolve(SequenceMark.FILE));
-    } catch (IOException _) {
-      // The store cannot open the file either, and ends the start with the remedy.
-      return;
-    }
-    boolean isRestored =
-        switch (mark) {
-          case RESTORED -> !RestoreMark.exists(network);
-          case MISSING -> !roster.invitations().isEmpty();
-          case RUNNING, STOPPED, DAMAGED -> false;
-        };
-    if (isRestored) {
-      RestoreMark.write(network, roster, context.wallClock().instant());
-    }
   }
 
   private void requireRoomForPackedEnvelopes() throws StageException {
@@ -211,6 +179,7 @@ final class Assembly {
             deliveries::committed);
     TransactionStore store = storage.store();
     Exposure exposure = exposure(self.setup(), store.loader().knownPeers());
+    Rollbacks.skipNumbersOfOriginal(context, dataDir, store);
     Engine engine =
         new Engine(
             inForce, dataDir, store, mailbox, Engine.Host.ofProcess(settings, context.clock()));
@@ -302,6 +271,7 @@ final class Assembly {
             network.port(),
             () -> reloads.settings().bootstrap(),
             reloads::apply);
+    Rollbacks.recoverWhen(adapters.engine().rollbackShown(), adapters.store(), trust.member());
     SummaryExchange summaries =
         new SummaryExchange(
             self.setup().identity().id(),

@@ -31,6 +31,7 @@ import dev.sorcha.peer.node.history.HistoryFile;
 import dev.sorcha.peer.node.history.HistorySaver;
 import dev.sorcha.peer.node.history.HistoryService;
 import dev.sorcha.peer.node.history.LeafService;
+import dev.sorcha.peer.node.history.RollbackWatch;
 import dev.sorcha.peer.node.logging.Journal;
 import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.loop.InputObserver;
@@ -93,6 +94,7 @@ public final class Engine {
   private final HistoryFile historyFile;
   private final HistorySaver historySaver;
   private final LeafService leaves;
+  private final RollbackWatch rollbacks;
   private volatile Duration cacheTtl;
 
   /**
@@ -130,6 +132,7 @@ public final class Engine {
         HistoryFile.read(dataDir, settings.retention(), store.status().lostThrough() > 0);
     this.historySaver = new HistorySaver(historyFile, host.clock(), () -> cacheTtl);
     this.leaves = new LeafService(historyFile, mailbox::put);
+    this.rollbacks = new RollbackWatch(store, historyFile);
   }
 
   /** Writes the progress that has waited, after the event loop has stopped. */
@@ -141,6 +144,11 @@ public final class Engine {
 
   public LeafService leaves() {
     return leaves;
+  }
+
+  /** See {@link RollbackWatch#shown}. */
+  public CompletableFuture<PeerId> rollbackShown() {
+    return rollbacks.shown();
   }
 
   /** Sends the stored state to the core, as its first input. */
@@ -281,6 +289,7 @@ public final class Engine {
           }
           absences.stepped(input, effects);
           gaps.stepped(input, effects);
+          rollbacks.stepped(input, effects);
           observer.stepped(input, effects);
         },
         crashed);

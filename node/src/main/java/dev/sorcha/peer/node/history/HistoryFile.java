@@ -201,6 +201,10 @@ public final class HistoryFile implements LogPages.Identity {
     return runs.resolve(cursor);
   }
 
+  boolean hasForgotten(LogPosition cursor) {
+    return runs.hasForgotten(cursor);
+  }
+
   @Override
   public boolean isWithheld(long position) {
     return position <= runs.all().getFirst().position() && withheld.contains(position);

@@ -26,7 +26,13 @@ record Runs(List<Run> all) {
    * @param pause see {@link LogView.Start}
    * @param jumpedTo its first record follows this position, because a crash or a restore skips some
    */
-  record Run(long id, long position, Instant startedAt, Duration pause, long jumpedTo) {}
+  record Run(long id, long position, Instant startedAt, Duration pause, long jumpedTo) {
+
+    /** The highest position that an earlier run can have given out. */
+    long lastAssigned() {
+      return Math.max(position, jumpedTo);
+    }
+  }
 
   /** A neighbour that was away for more restarts compares the log from its beginning. */
   static final int MAX = 256;
@@ -147,6 +153,21 @@ record Runs(List<Run> all) {
   /** The position at which the latest run began; 0 if there is none. */
   long currentStart() {
     return all.isEmpty() ? 0 : all.getLast().position();
+  }
+
+  /** Whether a cursor shows records that this node has stored and since forgotten. */
+  boolean hasForgotten(LogPosition cursor) {
+    Optional<Run> next = Optional.empty();
+    for (Run run : all.reversed()) {
+      if (run.id() == cursor.run()) {
+        return next.filter(it -> cursor.position() > it.lastAssigned()).isPresent();
+      }
+      next = Optional.of(run);
+    }
+    // A run is also unknown if it precedes these, or if a full disk kept it from storing anything.
+    return cursor.run() != 0
+        && next.filter(first -> cursor.position() > first.lastAssigned()).isPresent()
+        && all.stream().noneMatch(it -> cursor.position() == it.lastAssigned());
   }
 
   /**

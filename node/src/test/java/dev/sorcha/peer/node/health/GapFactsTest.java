@@ -33,7 +33,8 @@ final class GapFactsTest {
 
   private static KnownGaps damaged(long through, long sinceMillis, boolean isAwaitingRepair) {
     Gap gap = new Gap(1, through, Gap.Cause.DAMAGED);
-    return new KnownGaps(List.of(new KnownGaps.Entry(gap, sinceMillis, isAwaitingRepair)), 0);
+    return new KnownGaps(
+        List.of(new KnownGaps.Entry(gap, sinceMillis, isAwaitingRepair)), 0, List.of());
   }
 
   @Test
@@ -64,7 +65,8 @@ final class GapFactsTest {
   @Test
   void possibleAndCertainGapsAreDismissedSeparately() throws IOException {
     var absent = new KnownGaps.Entry(new Gap(9, 9, Gap.Cause.ABSENT), 0, false);
-    KnownGaps gaps = new KnownGaps(List.of(damaged(5, 0, false).all().getFirst(), absent), 0);
+    KnownGaps gaps =
+        new KnownGaps(List.of(damaged(5, 0, false).all().getFirst(), absent), 0, List.of());
     assertThat(FindingCode.dismissible()).contains(FindingCode.DELIVERY_UNCERTAIN);
 
     GapFacts.dismiss(gaps, false, new DismissedLosses(folder));
@@ -91,7 +93,8 @@ final class GapFactsTest {
                 new KnownGaps.Entry(new Gap(1, 2, Gap.Cause.DAMAGED), 0, false),
                 new KnownGaps.Entry(new Gap(4, 5, Gap.Cause.DAMAGED), 0, true),
                 new KnownGaps.Entry(new Gap(9, 9, Gap.Cause.ABSENT), 0, false)),
-            0);
+            0,
+            List.of());
 
     Facts.Gaps today = facts(gaps, Instant.EPOCH.plus(Duration.ofHours(23)));
     assertThat(today.certain()).singleElement().asString().startsWith("sequence 2 is missing");

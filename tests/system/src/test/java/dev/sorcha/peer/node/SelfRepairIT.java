@@ -11,6 +11,7 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.RepairConfig;
 import dev.sorcha.peer.node.store.check.FolderCheck;
 import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.node.store.disk.FolderId;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -218,6 +219,8 @@ final class SelfRepairIT {
     String name = "copy-" + ++copies;
     copy(root.resolve(fault.state()), root.resolve(name));
     Files.delete(root.resolve(name).resolve(FileNames.PEERS));
+    // Each copy stands for the original, and must not learn from the peer of the copies before it.
+    Files.delete(root.resolve(name).resolve(FolderId.FILE));
     assertThat(problems(name)).as("before the fault").isEmpty();
     fault.harm().to(root.resolve(name));
     return name;

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.facts;
 
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A place in the node's delivery order where an application misses transactions, or may miss some.
@@ -63,6 +64,13 @@ public record Gap(long after, long through, Cause cause) {
         Math.min(after, other.after),
         Math.max(through, other.through),
         cause.isCertain() || !other.cause.isCertain() ? cause : other.cause);
+  }
+
+  /** Returns the part after a cursor that lies inside the gap; empty for one at either end. */
+  public Optional<Gap> restAfter(long cursor) {
+    return after < cursor && cursor < through
+        ? Optional.of(new Gap(cursor, through, cause))
+        : Optional.empty();
   }
 
   /** Describes the gap in one clause for people. */

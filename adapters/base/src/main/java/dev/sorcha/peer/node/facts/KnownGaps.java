@@ -15,11 +15,13 @@ import java.util.function.ToLongFunction;
  * @param all the gaps, by their beginning
  * @param repairs how often a gap has shrunk. If this changes during a read of the log, the read may
  *     have left out a row for which no gap remains, and must be repeated
+ * @param skipped the sequences that were skipped because the data folder was a copy. Such a range
+ *     is a gap only for a cursor inside it
  */
-public record KnownGaps(List<Entry> all, long repairs) {
+public record KnownGaps(List<Entry> all, long repairs, List<Gap> skipped) {
 
   /** No gaps. */
-  public static final KnownGaps NONE = new KnownGaps(List.of(), 0);
+  public static final KnownGaps NONE = new KnownGaps(List.of(), 0, List.of());
 
   /** How often a reader that waits for a repair reads again. */
   public static final Duration REPAIR_POLL = Duration.ofMillis(100);
@@ -32,9 +34,10 @@ public record KnownGaps(List<Entry> all, long repairs) {
    */
   public record Entry(Gap gap, long sinceMillis, boolean isAwaitingRepair) {}
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public KnownGaps {
     all = List.copyOf(all);
+    skipped = List.copyOf(skipped);
   }
 
   /**
@@ -85,13 +88,27 @@ public record KnownGaps(List<Entry> all, long repairs) {
 
   /** Returns the gap of any kind that a reader passes on its way to the next row. */
   public Optional<Gap> notice(long cursor, long nextSequence) {
-    return between(cursor, nextSequence, false);
+    Optional<Gap> found = between(cursor, nextSequence, false);
+    for (Gap range : skipped) {
+      if (range.through() < nextSequence && range.restAfter(cursor).isPresent()) {
+        Gap rest = range.restAfter(cursor).get();
+        found = Optional.of(found.map(rest::span).orElse(rest));
+      }
+    }
+    return found;
   }
 
   /** The same gaps for a reader that cannot wait for a repair. */
   public KnownGaps withoutWaits() {
     return new KnownGaps(
-        all.stream().map(it -> new Entry(it.gap(), it.sinceMillis(), false)).toList(), repairs);
+        all.stream().map(it -> new Entry(it.gap(), it.sinceMillis(), false)).toList(),
+        repairs,
+        skipped);
+  }
+
+  /** The same gaps with these skipped sequences. */
+  public KnownGaps withSkipped(List<Gap> ranges) {
+    return new KnownGaps(all, repairs, ranges);
   }
 
   /** Whether a repair may still close a part of this gap. */

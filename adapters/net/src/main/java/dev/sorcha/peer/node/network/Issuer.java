@@ -150,6 +150,13 @@ public final class Issuer {
   }
 
   /**
+   * Treats the invitations as after a restore, because this node has forgotten a part of its past.
+   */
+  public synchronized void onRolledBack() throws IOException {
+    restore.renew(state.roster(), clock.instant());
+  }
+
+  /**
    * Makes this node the authority. A key that is not the network's changes nothing.
    *
    * @param keyFile the content of {@code ca.key}, which is stored as it is; empty if that file is

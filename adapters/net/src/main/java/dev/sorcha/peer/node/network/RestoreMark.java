@@ -30,9 +30,10 @@ public final class RestoreMark {
   private static final int MAX_BYTES = (InvitationRules.MAX_OPEN + 2) * 65;
 
   private final Path file;
-  private final Optional<Instant> restoredAt;
 
-  /** Only the {@link Issuer} replaces it, under its lock. */
+  /** Only the {@link Issuer} replaces these two, under its lock. */
+  private volatile Optional<Instant> restoredAt;
+
   private volatile List<String> madeSince;
 
   private RestoreMark(Path file, Optional<Instant> restoredAt, List<String> madeSince) {
@@ -49,6 +50,13 @@ public final class RestoreMark {
   /** Marks a folder as restored. Call it before the member is opened. */
   public static void write(PrivateNetwork network, Roster roster, Instant now) throws IOException {
     PrivateFile.write(network.restoreMarkFile(), latest(roster, now) + "\n");
+  }
+
+  /** Marks the folder of a running member as restored. */
+  void renew(Roster roster, Instant now) throws IOException {
+    madeSince = List.of();
+    restoredAt = Optional.of(latest(roster, now));
+    PrivateFile.write(file, restoredAt.get() + "\n");
   }
 
   /** A clock that is behind must not make the backup's invitations look new. */

@@ -62,6 +62,7 @@ final class ExportRoute {
       long through = number(ctx, "through", newest);
       long after = number(ctx, "after", 0);
       reader.requireSameHistory(after, ctx.queryParam("afterHash"));
+      reader.requireNotSkipped(after);
       return new Range(after, Math.min(through, newest));
     }
 

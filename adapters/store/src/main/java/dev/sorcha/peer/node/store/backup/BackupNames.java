@@ -19,6 +19,7 @@ final class BackupNames {
               "lock|.*\\.lock|node\\.json|lost\\+found|.*\\.reserve",
               // A restore chooses new sequences and writes its own marks.
               "sequence\\.mark|cursors\\.mark|restore\\.(unfinished|mark)",
+              "folder\\.id|skipped-numbers",
               // The copy of a database includes its journal.
               ".*-(wal|shm|journal)",
               // Drafts and temporary files.

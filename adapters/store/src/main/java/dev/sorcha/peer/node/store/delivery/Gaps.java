@@ -147,7 +147,7 @@ public final class Gaps {
   public KnownGaps known() {
     List<Range> all = ranges;
     if (all.isEmpty()) {
-      return new KnownGaps(List.of(), repairs.get());
+      return new KnownGaps(List.of(), repairs.get(), List.of());
     }
     long now = nanos.getAsLong();
     return new KnownGaps(
@@ -155,7 +155,8 @@ public final class Gaps {
             .map(it ->
                 new KnownGaps.Entry(it.gap(), it.sinceMillis(), it.waitUntilNanos() - now > 0))
             .toList(),
-        repairs.get());
+        repairs.get(),
+        List.of());
   }
 
   /** Returns the last sequence of any gap, or 0. */

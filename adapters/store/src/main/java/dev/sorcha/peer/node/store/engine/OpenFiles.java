@@ -26,6 +26,7 @@ import dev.sorcha.peer.node.store.queuefile.QueueFile;
 import dev.sorcha.peer.node.store.queuefile.Salvage;
 import dev.sorcha.peer.node.store.sequence.SequenceMark;
 import dev.sorcha.peer.node.store.sequence.SequenceRecovery;
+import dev.sorcha.peer.node.store.sequence.SkippedNumbers;
 import dev.sorcha.peer.node.store.sql.BestEffortFile;
 import dev.sorcha.peer.node.store.upgrade.Upgrade;
 import java.io.IOException;
@@ -42,8 +43,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Opens the files of a store in the order in which they depend on each other, and closes them in
- * reverse. Only {@link TransactionStore} and {@link WritePath} see all of them; every other class
- * gets the few that it needs.
+ * reverse. Only {@link TransactionStore}, {@link WritePath} and {@link NumberJumps} see all of
+ * them; every other class gets the few that it needs.
  */
 final class OpenFiles implements AutoCloseable {
 
@@ -57,6 +58,7 @@ final class OpenFiles implements AutoCloseable {
   final StagingFiles stages;
   final TransactionLog log;
   final SequenceMark mark;
+  final SkippedNumbers skipped;
   final CursorGuard cursors;
   final Gaps gaps;
   final BestEffortFile peers;
@@ -127,6 +129,7 @@ final class OpenFiles implements AutoCloseable {
 
       peers = opened(PeersFile.open(peersFile));
       mark = opened(SequenceMark.open(dataDir));
+      skipped = new SkippedNumbers(dataDir);
       reportRebuiltFiles(Salvage.kept(queueFile).size() > salvagedBefore);
 
       lostThrough =

@@ -73,6 +73,7 @@ public final class TransactionStore implements AutoCloseable {
   private final StagingArea staging;
   private final SubscriberStore subscribers;
   private final RejectionStore rejections;
+  private final NumberJumps jumps;
   private final DiskUsage diskUsage;
   private final AtomicLong addedGaps = new AtomicLong();
 
@@ -115,6 +116,7 @@ public final class TransactionStore implements AutoCloseable {
             files.stages, files.diskSpace, files.file, threads.staging(), writes.turns::wake);
     this.subscribers = new SubscriberStore(writes.writer, reader, records, files.deliveries, sink);
     this.rejections = new RejectionStore(writes.writer, reader);
+    this.jumps = new NumberJumps(files, writes.writer, subscribers, environment.wallClock());
     this.diskUsage = new DiskUsage(dataDir, queueFile, environment.nanos());
   }
 
@@ -177,6 +179,11 @@ public final class TransactionStore implements AutoCloseable {
   /** Finds deliveries by time, count or hash. */
   public DeliverySearch search() {
     return new DeliverySearch(this, reader, records);
+  }
+
+  /** Skips the numbers that another copy of the data folder may have given out. */
+  public NumberJumps jumps() {
+    return jumps;
   }
 
   /** The named subscribers. */
@@ -358,7 +365,7 @@ public final class TransactionStore implements AutoCloseable {
    * that an application has seen, and their sequences are not reused.
    */
   public long maxAssignedSequence() {
-    return Math.max(files.maxAssignedAtStart, lastSequence());
+    return Math.max(Math.max(files.maxAssignedAtStart, jumps.through()), lastSequence());
   }
 
   /** The newest sequence in the delivery log; 0 before the first. */
@@ -376,7 +383,7 @@ public final class TransactionStore implements AutoCloseable {
 
   /** The gaps in the delivery order that pruning did not cause. */
   public KnownGaps gaps() {
-    return files.gaps.known();
+    return files.gaps.known().withSkipped(files.skipped.sequences());
   }
 
   /** Records a gap. Readers see it at once, and it is saved within seconds. */

@@ -134,6 +134,13 @@ public final class IndexWriter {
     advanceTo(last + 1);
   }
 
+  /** Continues after a position, unless that has been given out. */
+  public void skipThrough(long position) {
+    if (position > last) {
+      advanceTo(position);
+    }
+  }
+
   private void advanceTo(long position) {
     last = position;
     if (!hidesUnsaved) {

@@ -84,6 +84,11 @@ public final class TopicIndex {
     return notices;
   }
 
+  /** Returns the gap for a cursor that only another copy of the data folder can have given out. */
+  public Optional<Gap> skippedAfter(long cursor) {
+    return store.jumps().skippedPositionsAfter(cursor);
+  }
+
   public ResumePoints resumePoints() {
     return resumePoints;
   }

@@ -186,6 +186,9 @@ public final class IndexRun {
    * </ol>
    */
   boolean work(boolean isTick) throws StoreException {
+    if (!cursors.isSaving()) {
+      tables.entries().skipThrough(context.store().jumps().through());
+    }
     boolean hasMore = scanner.scan(intake);
     noticeGaps();
     hasMore |= cursors.work(this::hasPositions);

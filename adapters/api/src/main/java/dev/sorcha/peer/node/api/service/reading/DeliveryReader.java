@@ -112,7 +112,7 @@ public final class DeliveryReader {
 
   /**
    * Refuses a cursor under which this node has another transaction than the reader had. A node
-   * cannot notice by itself that its whole disk was set back.
+   * cannot notice by itself that its block device was set back.
    *
    * @param hash of the reader's transaction at the cursor; null or empty to check nothing
    * @throws ApiException with CURSOR_AHEAD or BAD_HASH
@@ -136,6 +136,20 @@ public final class DeliveryReader {
               + " back: begin with after="
               + (firstSequence() - 1)
               + " and compare hashes");
+    }
+  }
+
+  /**
+   * Refuses a cursor of another copy of the data folder, for a reader that cannot be told of a gap.
+   *
+   * @throws ApiException with CURSOR_AHEAD
+   */
+  public void requireNotSkipped(long cursor) {
+    if (store.jumps().skippedSequencesAfter(cursor).isPresent()) {
+      throw new ApiException(
+          ErrorCode.CURSOR_AHEAD,
+          "cursor: %d belongs to another copy of this data folder; begin with after=%d"
+              .formatted(cursor, firstSequence() - 1));
     }
   }
 

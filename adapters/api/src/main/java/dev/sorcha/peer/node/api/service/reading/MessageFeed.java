@@ -89,6 +89,9 @@ final class MessageFeed implements CursorFeed {
     if (forgotten > cursor) {
       passed = Optional.of(new Gap(cursor, forgotten, Gap.Cause.PRUNED));
     }
+    index
+        .skippedAfter(cursor)
+        .ifPresent(it -> passed = Optional.of(passed.map(it::span).orElse(it)));
     readPage();
   }
 
