@@ -402,6 +402,8 @@ public final class PeerCore {
       }
       case Input.Excluded(var peer, var byPeer, var why, var detail) ->
           out.publish(new NodeEvent.Excluded(peer, byPeer, why, detail));
+      case Input.AgreementAsked(var replyTo) ->
+          out.tell(replyTo, new Report.Agreement(membership.findAgreeing(out)));
       case Input.StatementsKnown(var statements) -> {
         membership.onStatements(StatementPage.of(statements), Optional.empty(), now, out);
         relaying.onPeersChanged();

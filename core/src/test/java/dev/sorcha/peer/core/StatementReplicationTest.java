@@ -13,6 +13,8 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.ReplyTo;
+import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Statement;
@@ -20,10 +22,13 @@ import dev.sorcha.peer.core.boundary.StatementPage;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.members.Replication;
+import dev.sorcha.peer.core.members.SampleStatements;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How the statements of a private network travel between nodes, and what they cut off. */
@@ -91,6 +96,43 @@ final class StatementReplicationTest {
         .filter(Request.Statements.class::isInstance)
         .map(Request.Statements.class::cast)
         .toList();
+  }
+
+  private Optional<PeerId> agreeing() {
+    node.happens(new Input.AgreementAsked(new ReplyTo<>(1)));
+    List<Effect> effects = node.written();
+    sent(node, PEER, effects).forEach(frame -> other.sends(PEER, frame));
+    return ((Report.Agreement) only(Effect.Tell.class, effects).getFirst().report()).member();
+  }
+
+  @Test
+  void memberAgreesOnlyWhenBothHaveMergedAndThatTakesNoMinute() {
+    knows(node, admissions(0, 4));
+    knows(other, admissions(3, 7));
+    memberUp(node, 1);
+    memberUp(other, 1);
+    exchange();
+
+    assertThat(agreeing()).isEmpty();
+    exchange();
+
+    assertThat(agreeing()).contains(PEER);
+  }
+
+  @Test
+  void leafWithTheSameStatementsConfirmsNothing() {
+    knows(node, List.of(SampleStatements.leaf(1, PEER, LeafRights.NONE)));
+    memberUp(node, 1);
+    memberUp(other, 1);
+    Frame.Members digest =
+        sent(node, PEER, node.written()).stream()
+            .filter(Frame.Members.Digest.class::isInstance)
+            .findFirst()
+            .orElseThrow();
+
+    node.sends(PEER, digest);
+
+    assertThat(agreeing()).isEmpty();
   }
 
   @Test

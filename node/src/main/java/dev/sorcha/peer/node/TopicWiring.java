@@ -88,6 +88,7 @@ final class TopicWiring {
     Topics topics =
         context.parts().add(new Topics(around, new NetworkOutbox(submitter, sizeLimit)));
     deliveries.add(topics::onCommitted);
+    leaves.withholdWhile(() -> !trust.awaitedMembers().isEmpty());
     leaves.connect(topics, key -> trust.member().flatMap(it -> it.roster().rightsOf(key)));
     topics.leaves().connectGrants(key -> trust.member().flatMap(it -> it.roster().grantsOf(key)));
     topics.start(WorkerThread.own("topic-index", true), WorkerThread.own("topic-publish", true));

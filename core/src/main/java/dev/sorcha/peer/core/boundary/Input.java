@@ -404,6 +404,9 @@ public sealed interface Input {
   /** An adapter refused a peer, or a peer this node, because of a certificate or network. */
   record Excluded(PeerId peer, boolean byPeer, Exclusion why, String detail) implements Input {}
 
+  /** Asks for a linked full member that has the same statements as this node. */
+  record AgreementAsked(ReplyTo<Report.Agreement> replyTo) implements Question {}
+
   /** This machine has signed or verified statements about its private network. */
   record StatementsKnown(List<Statement> statements) implements Input {
     public StatementsKnown {

@@ -358,6 +358,9 @@ public sealed interface Report {
    */
   record Refreshing(int checks, int bootstrapDials) implements Report {}
 
+  /** A linked full member that is known to have the same statements, if there is one yet. */
+  record Agreement(Optional<PeerId> member) implements Report {}
+
   /**
    * Confirms that a peer is not in the table.
    *

@@ -263,6 +263,7 @@ public record Facts(
    * @param certificateUntil end of the certificate's validity
    * @param apiCertificateUntil the same for the APIs; empty if they use no TLS
    * @param renewal renewals of the certificate; empty for a node that issues its own
+   * @param awaitedMembers the names of the full members of which a restored node must meet one
    * @param fileProblems why files of tokens, certificates or accepted peers could not be read again
    * @param outdatedLists one line for each revocation list that should have been replaced by now
    * @param fleeting kind of file system, if the data folder is on a temporary one; otherwise empty
@@ -274,12 +275,14 @@ public record Facts(
       Instant certificateUntil,
       Optional<Instant> apiCertificateUntil,
       Optional<Renewal> renewal,
+      List<String> awaitedMembers,
       List<String> fileProblems,
       List<String> outdatedLists,
       String fleeting,
       List<String> exposed,
       ClockFacts clock) {
     public Machine {
+      awaitedMembers = List.copyOf(awaitedMembers);
       fileProblems = List.copyOf(fileProblems);
       outdatedLists = List.copyOf(outdatedLists);
       exposed = List.copyOf(exposed);

@@ -214,6 +214,17 @@ public enum FindingCode {
       "give the authority its key and run 'sorcha-peer network renew-root' there; the members adopt"
           + " the new root by themselves",
       List.of("clock.wrong")),
+  UNCONFIRMED(
+      "network.unconfirmed",
+      Severity.WARNING,
+      // A member that is running links within this time.
+      Duration.ofSeconds(10),
+      "Restored node waits for another full member",
+      "Its member list may lack a removal or a withdrawn right, so it serves no leaves and makes no"
+          + " invitations. It still accepts messages, also from leaves.",
+      "start another full member; if none will return, repeat the removals and changes of rights"
+          + " since the backup, and run 'sorcha-peer network confirm-restore' on this machine",
+      List.of()),
   DUPLICATE_NAME(
       "network.duplicate-name",
       Severity.WARNING,

@@ -31,6 +31,7 @@ final class MembershipRules {
             Stream.of(
                 authority(facts, membership),
                 root(facts, membership),
+                unconfirmed(facts, membership),
                 names(membership),
                 unknownHub(facts, membership),
                 forks(facts, membership)))
@@ -136,6 +137,22 @@ final class MembershipRules {
                 + (left.isNegative() ? "expired" : "expires in " + Text.span(left) + ",")
                 + " on "
                 + membership.rootUntil()));
+  }
+
+  /** The wait concerns only a node that has leaves to serve, or that invites. */
+  private static Optional<Finding> unconfirmed(Facts facts, MembershipFacts membership) {
+    List<String> awaited = facts.machine().awaitedMembers();
+    if (awaited.isEmpty()
+        || (membership.leaves().isEmpty() && membership.authority().isPresent())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            FindingCode.UNCONFIRMED,
+            "since its restore, this node has not compared its member list with that of %s%s"
+                .formatted(
+                    Text.plain(awaited.getFirst()),
+                    awaited.size() == 1 ? "" : " or another full member")));
   }
 
   private static Optional<Finding> names(MembershipFacts membership) {

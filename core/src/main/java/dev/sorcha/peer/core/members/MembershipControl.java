@@ -109,6 +109,20 @@ public final class MembershipControl {
     return replication.differsFrom(peer);
   }
 
+  /**
+   * Returns a linked full member that has the same statements. Without one, it asks them all what
+   * they have now, so that a later call can succeed.
+   */
+  public Optional<PeerId> findAgreeing(Effects out) {
+    List<PeerId> full =
+        certified().stream().filter(it -> members.isPresent(it) && !members.isLeaf(it)).toList();
+    Optional<PeerId> agreeing = full.stream().filter(replication::agreesWith).findFirst();
+    if (agreeing.isEmpty()) {
+      full.forEach(peer -> replication.askForDigests(peer, out));
+    }
+    return agreeing;
+  }
+
   /** Ends the connections of peers whose certificates have expired, and looks for statements. */
   public void onLinksDue(Instant now, Effects out) {
     members

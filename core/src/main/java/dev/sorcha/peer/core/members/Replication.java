@@ -46,6 +46,9 @@ public final class Replication {
   /** The peers whose last digest was not this node's. */
   private final Set<PeerId> differing = new LinkedHashSet<>();
 
+  /** The digest that each peer has last shown, by itself or as the buckets of a query. */
+  private final Map<PeerId, Long> shown = new LinkedHashMap<>();
+
   private Instant nextComparison = Instant.MIN;
 
   /**
@@ -138,12 +141,14 @@ public final class Replication {
       nextComparison = now.plus(COMPARE_INTERVAL);
       served.clear();
       differing.retainAll(members);
+      shown.keySet().retainAll(new LinkedHashSet<>(members));
       members.forEach(peer -> onPeerUp(peer, out));
     }
   }
 
   /** A member sent its digest. */
   public void onDigest(PeerId from, long digest, Effects out) {
+    noteShown(from, digest);
     differing.remove(from);
     if (digest != set.digest()) {
       if (differing.size() < MAX_COUNTED) {
@@ -157,8 +162,27 @@ public final class Replication {
     return differing.contains(peer);
   }
 
+  private void noteShown(PeerId peer, long digest) {
+    if (shown.size() < MAX_COUNTED || shown.containsKey(peer)) {
+      shown.put(peer, digest);
+    }
+  }
+
+  /** Whether this node has exactly the statements that a peer has last shown. */
+  boolean agreesWith(PeerId peer) {
+    return Long.valueOf(set.digest()).equals(shown.get(peer));
+  }
+
+  /**
+   * No frame asks for digests, but a member answers one that differs with a query that has them.
+   */
+  void askForDigests(PeerId peer, Effects out) {
+    out.send(peer, new Frame.Members.Digest(~set.digest()));
+  }
+
   /** A member asks for a page. It gets about twice the whole set per interval, and no more. */
   public void onQuery(PeerId from, StatementQuery query, Effects out) {
+    noteShown(from, query.digests().stream().reduce(0L, (one, other) -> one ^ other));
     int before = served.getOrDefault(from, 0);
     if (before > 2 * set.size() || (before == 0 && served.size() >= MAX_COUNTED)) {
       return;

@@ -463,6 +463,21 @@ final class FindingsTest {
               "expires in 329 d",
               world -> world.isMember(Duration.ofDays(329))),
           on(
+              FindingCode.UNCONFIRMED,
+              "has not compared its member list with that of depot",
+              world -> {
+                world.awaitedMembers = List.of("depot");
+                world.membership =
+                    Optional.of(
+                        new MembershipFacts(
+                            Optional.empty(),
+                            world.now.plus(Duration.ofDays(3_000)),
+                            Map.of(),
+                            List.of(),
+                            List.of(),
+                            List.of()));
+              }),
+          on(
               FindingCode.DUPLICATE_NAME,
               "2 members are named lab",
               world -> world.isMember(Duration.ofDays(3_000), "first", "lab", "shop", "lab")),

@@ -88,6 +88,7 @@ final class World {
   Instant certificateUntil = START.plus(Duration.ofDays(3_650));
   Optional<Instant> apiCertificateUntil = Optional.empty();
   Optional<Facts.Renewal> renewal = Optional.empty();
+  List<String> awaitedMembers = List.of();
   Optional<MembershipFacts> membership = Optional.empty();
   Optional<Instant> authorityUnreachableSince = Optional.empty();
   String fleeting = "";
@@ -334,6 +335,7 @@ final class World {
             certificateUntil,
             apiCertificateUntil,
             renewal,
+            awaitedMembers,
             fileProblems,
             outdatedLists,
             fleeting,

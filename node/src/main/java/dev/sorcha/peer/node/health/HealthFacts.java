@@ -199,6 +199,7 @@ final class HealthFacts {
         node.network().tls().certificateUntil(),
         node.listeners().certificateUntil(),
         node.trust().renewal(),
+        node.trust().awaitedMembers(),
         Stream.concat(node.trust().fileProblems().stream(), node.listeners().problems().stream())
             .toList(),
         node.network().tls().rules().outdatedRevocationLists(),

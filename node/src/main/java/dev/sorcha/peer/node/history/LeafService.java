@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -22,6 +23,7 @@ public final class LeafService {
   private final HistoryFile file;
   private final Consumer<Input> sink;
   private volatile Optional<Topics> topics = Optional.empty();
+  private volatile BooleanSupplier areRightsInDoubt = () -> false;
   private Map<PeerId, Long> cursors;
 
   public LeafService(HistoryFile file, Consumer<Input> sink) {
@@ -43,6 +45,18 @@ public final class LeafService {
     opened.leaves().connectSlowPeriods(file::slowPeriods);
     opened.leaves().evidence().connect(file.leafProgress(), file::saveLeafProgress);
     topics = Optional.of(opened);
+  }
+
+  /**
+   * Gives leaves nothing to read while a condition holds, which must not block. They ask again, and
+   * their own messages are still taken.
+   */
+  public void withholdWhile(BooleanSupplier areRightsInDoubt) {
+    this.areRightsInDoubt = areRightsInDoubt;
+  }
+
+  private Optional<Topics> topicsFor(boolean isReadOfLeaf) {
+    return topics.filter(_ -> !isReadOfLeaf || !areRightsInDoubt.getAsBoolean());
   }
 
   synchronized void setCursors(Map<PeerId, Long> positions) {
@@ -67,7 +81,7 @@ public final class LeafService {
                 read.query().map(it -> file.resolve(new LogPosition(it.run(), read.after()))))
             .orElse(OptionalLong.empty());
     var _ =
-        topics
+        topicsFor(request.isForLeaf())
             .map(it -> it.listHints(request, cursor))
             .orElseGet(() -> CompletableFuture.completedFuture(request.refusal()))
             .thenAccept(sink);
@@ -83,7 +97,7 @@ public final class LeafService {
 
   void handle(Effect.OfLeafIndex request) {
     var _ =
-        topics
+        topicsFor(!(request instanceof Effect.CompareStreams))
             .map(it -> it.answer(request))
             .orElseGet(() -> CompletableFuture.completedFuture(request.refusal()))
             .thenAccept(sink);

@@ -85,6 +85,8 @@ final class ReleasedPriorityDataIT {
     run(root.resolve("restored"), "restore", DATA.resolve("backup.tar.gz").toString());
     ReportedState hub = start("restored", HUB);
     assertIsTheHub(hub);
+    // The network's other full member is not among the released data.
+    run(hub.dataDir(), "network", "confirm-restore");
 
     linkLeafTo(hub);
   }

@@ -41,6 +41,7 @@ public final class Issuer {
   private final Adoptions adoptions;
   private final AuthorityTasks upkeep;
   private final RestoreMark restore;
+  private final RestoreWait restoreWait;
   private final InstantSource clock;
   private final SecureRandom secrets;
 
@@ -88,6 +89,7 @@ public final class Issuer {
       Adoptions adoptions,
       AuthorityTasks upkeep,
       RestoreMark restore,
+      RestoreWait restoreWait,
       InstantSource clock,
       SecureRandom secrets) {
     this.state = state;
@@ -95,6 +97,7 @@ public final class Issuer {
     this.adoptions = adoptions;
     this.upkeep = upkeep;
     this.restore = restore;
+    this.restoreWait = restoreWait;
     this.clock = clock;
     this.secrets = secrets;
   }
@@ -114,6 +117,20 @@ public final class Issuer {
               + " FILE' here");
     }
     return signer();
+  }
+
+  private Signer forInviting() throws IOException, RefusedException {
+    Signer signer = asAuthority().forIssuing();
+    restoreWait.review();
+    List<String> awaited = restoreWait.awaited();
+    if (!awaited.isEmpty()) {
+      throw new RefusedException(
+          ("this node was restored, and may not know every name that is taken: start another full"
+                  + " member, such as '%s', and try again when it has linked; if none will return,"
+                  + " run 'sorcha-peer network confirm-restore' on this machine")
+              .formatted(awaited.getFirst()));
+    }
+    return signer;
   }
 
   private void requireNotRemoved() throws RefusedException {
@@ -153,6 +170,7 @@ public final class Issuer {
    * Treats the invitations as after a restore, because this node has forgotten a part of its past.
    */
   public synchronized void onRolledBack() throws IOException {
+    restoreWait.begin();
     restore.renew(state.roster(), clock.instant());
   }
 
@@ -212,7 +230,7 @@ public final class Issuer {
       List<PeerAddress> addresses,
       String by)
       throws IOException, RefusedException {
-    Signer signer = asAuthority().forIssuing();
+    Signer signer = forInviting();
     Instant now = signer.now();
     InvitationRules rules = new InvitationRules(state.roster(), now);
     rules.requirePossible(name, uses);
@@ -282,7 +300,7 @@ public final class Issuer {
   public synchronized Invitation inviteReplacement(
       String who, Duration valid, List<PeerAddress> addresses, String by)
       throws IOException, RefusedException {
-    Signer signer = asAuthority().forIssuing();
+    Signer signer = forInviting();
     Instant now = signer.now();
     Roster roster = state.roster();
     Roster.Member member = new RemovalRules(roster, state.self()).memberCalled(who);

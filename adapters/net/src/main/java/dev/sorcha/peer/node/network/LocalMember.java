@@ -49,6 +49,7 @@ public final class LocalMember {
   private final MemberState state;
   private final Adoptions adoptions;
   private final RestoreMark restore;
+  private final RestoreWait restoreWait;
   private final AuthorityTasks upkeep;
   private final Issuer issuer;
   private final AuthorityWatch watch;
@@ -65,11 +66,20 @@ public final class LocalMember {
     this.state = new MemberState(parts.network(), parts.statements(), parts.listener());
     this.adoptions = new Adoptions(state);
     this.restore = RestoreMark.read(parts.network(), state.roster(), parts.clock().instant());
+    this.restoreWait = new RestoreWait(parts.network(), state);
     this.upkeep =
         new AuthorityTasks(
             state, parts.key(), adoptions, Register.read(parts.network().registerFile()), restore);
     this.issuer =
-        new Issuer(state, parts.key(), adoptions, upkeep, restore, parts.clock(), parts.random());
+        new Issuer(
+            state,
+            parts.key(),
+            adoptions,
+            upkeep,
+            restore,
+            restoreWait,
+            parts.clock(),
+            parts.random());
     AuthoritySearch search =
         new AuthoritySearch(state, parts.contacts(), parts.network().contactsFile());
     this.watch = new AuthorityWatch(state, parts.contacts(), search);
@@ -123,6 +133,10 @@ public final class LocalMember {
             Duration.between(at, parts.clock().instant()).compareTo(state.about().lifetime()) < 0);
   }
 
+  public RestoreWait restoreWait() {
+    return restoreWait;
+  }
+
   /** How far this clock was ahead of the authority's, if that made the last renewal fail. */
   public Optional<Duration> clockLead() {
     return renewer.clockLead();
@@ -144,6 +158,7 @@ public final class LocalMember {
    * @throws IOException if a file cannot be written, or the key that is here is unusable
    */
   public void maintain() throws IOException {
+    restoreWait.review();
     state.followRoot();
     state.followAuthority();
     if (issuer.issues()) {

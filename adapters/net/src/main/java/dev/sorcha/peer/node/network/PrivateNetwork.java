@@ -198,6 +198,10 @@ public final class PrivateNetwork {
     return folder.resolve("restore.mark");
   }
 
+  Path restoreWaitFile() {
+    return folder.resolve("restore.wait");
+  }
+
   Path registerFile() {
     return folder.resolve("register.json");
   }

@@ -47,8 +47,12 @@ public final class RestoreMark {
     return Files.exists(network.restoreMarkFile());
   }
 
-  /** Marks a folder as restored. Call it before the member is opened. */
+  /**
+   * Marks a folder as restored, and begins its {@link RestoreWait}. Call it before the member is
+   * opened.
+   */
   public static void write(PrivateNetwork network, Roster roster, Instant now) throws IOException {
+    RestoreWait.begin(network);
     PrivateFile.write(network.restoreMarkFile(), latest(roster, now) + "\n");
   }
 

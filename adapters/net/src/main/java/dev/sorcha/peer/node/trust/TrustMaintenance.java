@@ -16,6 +16,7 @@ import dev.sorcha.peer.node.network.Issuer;
 import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.network.MemberListener;
 import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.node.network.RestoreWait;
 import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.network.calls.PeerContacts;
@@ -31,9 +32,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -145,6 +148,7 @@ public final class TrustMaintenance implements AutoCloseable {
     tasks.member.ifPresent(member -> {
       tasks.repeat(0, member::maintain);
       tasks.repeat(0, member::renewIfDue);
+      tasks.repeat(0, () -> tasks.compareStatements(member.restoreWait()));
     });
     return tasks;
   }
@@ -172,6 +176,29 @@ public final class TrustMaintenance implements AutoCloseable {
           }
         };
     var _ = timer.scheduleWithFixedDelay(logged, delaySeconds, INTERVAL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void compareStatements(RestoreWait wait) throws IOException {
+    if (wait.awaited().isEmpty()) {
+      return;
+    }
+    try {
+      var answer = parts.mailbox().<Report.Agreement>ask(Input.AgreementAsked::new);
+      Optional<PeerId> member = answer.get(INTERVAL_SECONDS, TimeUnit.SECONDS).member();
+      if (member.isPresent()) {
+        wait.onConfirmed();
+        LOG.info("restore-confirmed by={}", member.get());
+      }
+    } catch (ExecutionException | TimeoutException _) {
+      // The core is busy, and the next run asks again.
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The full members of which a restored node must meet one; empty if it need not. */
+  public List<String> awaitedMembers() {
+    return member.map(it -> it.restoreWait().awaited()).orElse(List.of());
   }
 
   private void onClockStepped(Duration step) {

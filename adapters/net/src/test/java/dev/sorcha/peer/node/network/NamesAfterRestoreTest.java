@@ -117,6 +117,7 @@ final class NamesAfterRestoreTest {
     hub.tick();
 
     exchange(hub, lab);
+    hub.member.restoreWait().onConfirmed();
 
     assertWithdrawn(later);
     assertThat(join(inviteShops(hub, 2))).isEqualTo("shop-3");

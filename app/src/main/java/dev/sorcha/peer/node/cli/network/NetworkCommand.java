@@ -30,6 +30,7 @@ import picocli.CommandLine.Mixin;
       NetworkRemoveCommand.class,
       NetworkChangeKeyCommand.class,
       NetworkTakeOverCommand.class,
+      NetworkConfirmRestoreCommand.class,
       NetworkRenewRootCommand.class,
       NetworkCloseCommand.class,
       NetworkStatusCommand.class,

@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.lifecycle.Errors;
 import dev.sorcha.peer.node.network.Founding;
 import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.node.network.RestoreWait;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DataDirectory;
 import java.io.IOException;
@@ -69,16 +70,24 @@ public final class Networks {
 
   /** Makes the node accept only members. Returns the name of the network. */
   public static String close(Path dataDir) throws IOException {
-    PrivateNetwork network =
-        PrivateNetwork.of(dataDir)
-            .orElseThrow(() ->
-                new IOException(
-                    dataDir + ": this node belongs to no private network ('network join')"));
+    PrivateNetwork network = requireNetwork(dataDir);
     PrivateNetwork.About about = network.about();
     network.with(
         new PrivateNetwork.About(
             about.name(), false, about.issuer(), about.addresses(), about.lifetime()));
     return about.name();
+  }
+
+  /** Ends a {@link RestoreWait}, and returns whether there was one. The node may be running. */
+  public static boolean confirmRestore(Path dataDir) throws IOException {
+    return RestoreWait.end(requireNetwork(dataDir));
+  }
+
+  private static PrivateNetwork requireNetwork(Path dataDir) throws IOException {
+    return PrivateNetwork.of(dataDir)
+        .orElseThrow(() ->
+            new IOException(
+                dataDir + ": this node belongs to no private network ('network join')"));
   }
 
   /**

@@ -121,6 +121,7 @@ final class Tour implements AutoCloseable {
         0 sketch own.sketch --symbols 256
         0 token add shop --rights read
         0 network close --data-dir founded
+        0 network confirm-restore --data-dir founded
         0 log-level info --for 1m --output json
         """);
     commands.call(

@@ -18,7 +18,7 @@ final class BackupNames {
               // These describe a process or a disk, not the node.
               "lock|.*\\.lock|node\\.json|lost\\+found|.*\\.reserve",
               // A restore chooses new sequences and writes its own marks.
-              "sequence\\.mark|cursors\\.mark|restore\\.(unfinished|mark)",
+              "sequence\\.mark|cursors\\.mark|restore\\.(unfinished|mark|wait)",
               "folder\\.id|skipped-numbers",
               // The copy of a database includes its journal.
               ".*-(wal|shm|journal)",
