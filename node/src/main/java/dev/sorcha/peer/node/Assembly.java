@@ -304,7 +304,8 @@ final class Assembly {
             deliveries,
             adapters.engine().leaves(),
             () -> summaries.sizeLimit(core.status().get()));
-    Optional<Values> values = TopicWiring.startValues(context, topics);
+    Optional<Values> values =
+        TopicWiring.startValues(context, topics, adapters.engine()::retention);
     core.monitoring().watch(topics.resources());
     core.monitoring().metrics().watchMessages(topics::counts);
     HealthSources sources =

@@ -29,11 +29,13 @@ import dev.sorcha.peer.node.worker.WorkerThread;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** Connects topics to the key, the member list, the log and the core of a node. */
 final class TopicWiring {
@@ -98,7 +100,8 @@ final class TopicWiring {
   }
 
   /** Starts the tables of values. Without the setting, there is neither a thread nor a file. */
-  static Optional<Values> startValues(StartContext context, Topics topics) {
+  static Optional<Values> startValues(
+      StartContext context, Topics topics, Supplier<Duration> retention) {
     TopicSettings settings = context.settings().topics();
     if (settings.values().isEmpty()) {
       return Optional.empty();
@@ -109,7 +112,7 @@ final class TopicWiring {
             topics,
             new TableMessages(backend, topics),
             new TopicFilter(settings.values()),
-            settings.valuesRepeat().time());
+            () -> settings.valuesRepeat().with(retention.get()));
     context.parts().add(values).start(WorkerThread.own("topic-values", true));
     return Optional.of(values);
   }

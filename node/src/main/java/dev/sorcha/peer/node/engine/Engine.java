@@ -187,6 +187,11 @@ public final class Engine {
             (_, _) -> historyFile.endOldImport(store.lastSequence()), host.background());
   }
 
+  /** How long the settings in force keep the transactions of peers. */
+  public Duration retention() {
+    return cacheTtl;
+  }
+
   /** Applies the retention times of reloaded settings. */
   public void retain(NodeSettings changed) {
     StoreConfig kept = storeConfig(changed);

@@ -178,8 +178,7 @@ public final class ApiTestNode implements AutoCloseable {
         Optional.of(valuePatterns)
             .filter(patterns -> !patterns.isEmpty())
             .map(TopicFilter::new)
-            .map(
-                it -> new Values(topics, new TableMessages(backend, topics), it, Optional.empty()));
+            .map(it -> new Values(topics, new TableMessages(backend, topics), it, Optional::empty));
     values.ifPresent(it -> it.start(WorkerThread.own("topic-values", true)));
     services =
         Services.of(ApiSamples.SELF, backend, topics, values, monitor, monitor, new Control());

@@ -28,7 +28,7 @@ public record TopicSettings(
 
   /** Settings without tables of values. */
   public TopicSettings(Duration maxWait, Duration retryWindow, List<String> priority) {
-    this(maxWait, retryWindow, priority, List.of(), RepeatInterval.of(Duration.ofDays(1)));
+    this(maxWait, retryWindow, priority, List.of(), RepeatInterval.AUTO);
   }
 
   /** Settings without priority topics. */

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Type of a configuration value. Blanks at the ends of a text are ignored, except in a path.
@@ -84,15 +85,16 @@ record ValueType<T>(
                 .filter(time -> time.compareTo(min) >= 0 && time.compareTo(max) <= 0));
   }
 
-  /** A time in seconds or with a unit, or the word {@code never}. */
+  /** A time in seconds or with a unit, or one of the words {@code auto} and {@code never}. */
   static ValueType<RepeatInterval> repeatInterval(Duration min, Duration max) {
     ValueType<Duration> time = time(ChronoUnit.SECONDS, min, max);
     return new ValueType<>(
-        time.expected() + ", or never",
+        time.expected() + ", auto or never",
         text ->
-            text.equalsIgnoreCase("never")
-                ? Optional.of(RepeatInterval.NEVER)
-                : time.read(text).map(RepeatInterval::of));
+            Stream.of(RepeatInterval.AUTO, RepeatInterval.NEVER)
+                .filter(word -> text.equalsIgnoreCase(word.toString()))
+                .findFirst()
+                .or(() -> time.read(text).map(RepeatInterval::of)));
   }
 
   static ValueType<Boolean> flag() {

@@ -10,7 +10,7 @@ import dev.sorcha.peer.core.model.PeerId;
  * @param version 0 if this node has accepted no message of it
  * @param isComplete whether the values are exactly those that the origin had at this version
  * @param confirmedAt the signed time of the last accepted message, in Unix milliseconds
- * @param snapshotAt the same for the last accepted snapshot, or 0
+ * @param snapshotAt the same for the last stored snapshot of that signer, or 0
  * @param isClaimed whether this node has run {@code replace} since its last restore
  */
 public record Table(
@@ -50,6 +50,11 @@ public record Table(
   /** Whether this node has accepted a message of it. */
   public boolean isKnown() {
     return version > 0;
+  }
+
+  /** Whether the values go back to a snapshot of the signer, so that they have been complete. */
+  boolean hasSnapshot() {
+    return isComplete || snapshotAt != 0;
   }
 
   /** A text that differs whenever the values, the version or the completeness do. */

@@ -106,6 +106,7 @@ public final class ValueRule {
     boolean isFresh = startsAfresh(table, message);
     boolean continues =
         !isFresh && table.isComplete() && message.marks().tableBase() == table.version();
+    long earlierSnapshotAt = isFresh ? 0 : table.snapshotAt();
     return new Table(
         table.id(),
         message.signer(),
@@ -113,7 +114,7 @@ public final class ValueRule {
         message.version(),
         isStored && (message.isSnapshot() || continues),
         message.time(),
-        message.isSnapshot() ? message.time() : table.snapshotAt(),
+        isStored && message.isSnapshot() ? message.time() : earlierSnapshotAt,
         table.isClaimed() && !isFresh,
         table.totals());
   }

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 
 /**
  * Publishes the writes and repeats of this node's own tables. Any thread may add a request, and the
@@ -95,7 +96,7 @@ final class ValueWriter {
   private final Topics topics;
   private final TopicContext context;
   private final TopicFilter patterns;
-  private final Optional<Duration> repeat;
+  private final Supplier<Optional<Duration>> repeatInterval;
   private final ValueFile file;
   private final ValueStatus status;
   private final Runnable wake;
@@ -111,14 +112,14 @@ final class ValueWriter {
   ValueWriter(
       Topics topics,
       TopicFilter patterns,
-      Optional<Duration> repeat,
+      Supplier<Optional<Duration>> repeatInterval,
       ValueFile file,
       ValueStatus status,
       Runnable wake) {
     this.topics = topics;
     this.context = topics.context();
     this.patterns = patterns;
-    this.repeat = repeat;
+    this.repeatInterval = repeatInterval;
     this.file = file;
     this.status = status;
     this.wake = wake;
@@ -155,6 +156,7 @@ final class ValueWriter {
       }
     }
     long now = context.nanos().getAsLong();
+    Optional<Duration> repeat = repeatInterval.get();
     if (repeat.isPresent()) {
       startRepeats(follower, repeat.get(), now);
     }

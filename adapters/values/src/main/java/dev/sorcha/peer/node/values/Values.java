@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The tables of values of one node. Any thread may use it, and its reads may block on the disk. */
 public final class Values implements AutoCloseable {
@@ -62,7 +63,10 @@ public final class Values implements AutoCloseable {
    * @param repeat how often it repeats the snapshots of its own; empty for never
    */
   public Values(
-      Topics topics, MessageSource source, TopicFilter patterns, Optional<Duration> repeat) {
+      Topics topics,
+      MessageSource source,
+      TopicFilter patterns,
+      Supplier<Optional<Duration>> repeat) {
     this.topics = topics;
     this.context = topics.context();
     this.patterns = patterns;
@@ -128,8 +132,9 @@ public final class Values implements AutoCloseable {
     });
   }
 
+  /** Changes alone would show a table in which most keys seem to have no value. */
   private boolean isVisible(Table table) {
-    return table.isKnown() && patterns.matches(table.id().topic());
+    return table.hasSnapshot() && patterns.matches(table.id().topic());
   }
 
   /**

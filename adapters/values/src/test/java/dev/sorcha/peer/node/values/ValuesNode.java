@@ -118,7 +118,8 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   }
 
   private Values open(String patterns) {
-    var opened = new Values(topics, this::read, TopicFilter.parse(patterns), Optional.of(REPEAT));
+    var opened =
+        new Values(topics, this::read, TopicFilter.parse(patterns), () -> Optional.of(REPEAT));
     worker = new SteppedWorker();
     opened.start(worker);
     return opened;

@@ -157,6 +157,32 @@ final class ValuesTest {
   }
 
   @Test
+  void aTableIsUnknownUntilItsFirstSnapshotAndThenStaysReadable() throws Exception {
+    node.receive(OFFICE, TOPIC, 2, 1, "{'tea':'270'}");
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("unknown");
+
+    node.receive(OFFICE, TOPIC, 2, 0, "{'milk':'120','tea':'270'}");
+    node.receive(OFFICE, TOPIC, 4, 3, "{'tea':'280'}");
+    node.stop();
+    node.restart("*");
+
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'milk':'120','tea':'280'} incomplete");
+  }
+
+  @Test
+  void aChangeUnderANewKeyMakesATableUnknownUntilASnapshotOfThatKey() throws Exception {
+    EnvelopeSigner newer = ValuesNode.signer("newer");
+    node.admit(newer, OFFICE, 1);
+    node.receive(OFFICE, TOPIC, 1, 0, "{'milk':'120','tea':'250'}");
+
+    node.receive(newer, TOPIC, 3, 2, "{'tea':'270'}");
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("unknown");
+
+    node.receive(newer, TOPIC, 3, 0, "{'milk':'120','tea':'270'}");
+    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'milk':'120','tea':'270'}");
+  }
+
+  @Test
   void aMalformedMessageLeavesNoTrace() throws Exception {
     node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
     node.receive(OFFICE, TOPIC, 3, 0, "{'a':'2','b':'2','c':2}");

@@ -109,7 +109,7 @@ final class Tables {
     Optional<Duration> repeat = Optional.of(REPEAT).filter(_ -> bug != Bug.NEVER_REPEATS);
     var service =
         new Service(
-            new Values(run.topics, sourceOf(run), TopicFilter.parse("stock.*"), repeat),
+            new Values(run.topics, sourceOf(run), TopicFilter.parse("stock.*"), () -> repeat),
             new SteppedWorker());
     services.put(run, service);
     service.values().start(service.worker());

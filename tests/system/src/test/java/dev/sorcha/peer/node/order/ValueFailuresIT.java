@@ -97,8 +97,10 @@ final class ValueFailuresIT {
     Site late = addReader("late", prices);
     hubs.letReceive(stall, prices);
     table.change();
-    assertThat(table.awaitVersionAt(late).isComplete()).isFalse();
-    assertThat(table.awaitVersionAt(stall).isComplete()).isFalse();
+    for (Site site : List.of(late, stall)) {
+      awaitMessages(site, 1);
+      assertThat(table.readAt(site)).isEmpty();
+    }
     restart(table.origin, OFTEN);
 
     table.awaitAt(late, stall, kiosk);

@@ -121,9 +121,11 @@ final class ValueRoutesIT {
 
   @Test
   void readerLearnsThatATableIsUnknownOrIncomplete() throws Exception {
+    receive(5, 0, "{\"tea\":\"250\"}");
+    String etag = get("/prices?origin=mill&after=none").required("etag").asString();
     receive(20, 10, "{\"tea\":\"270\"}");
 
-    JsonNode partial = get("/prices?origin=mill&after=none");
+    JsonNode partial = get("/prices?origin=mill&after=" + etag);
 
     assertThat(shown(partial, "complete", "values")).isEqualTo("false {tea:270}");
     assertThat(problem(get("/prices"))).startsWith("404 TABLE_UNKNOWN").endsWith(": mill");
