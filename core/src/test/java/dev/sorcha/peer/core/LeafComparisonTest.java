@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -387,6 +388,93 @@ final class LeafComparisonTest {
     assertThat(sent(SHOP, Frame.History.Compare.class)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "1, prices, true, true",
+    "1, prices, false, false",
+    "1, payroll, true, false",
+    "2, prices, true, false",
+    "3, prices, true, false"
+  })
+  void offerForAnAbsentHubIsTakenOnlyIfThatHubSignedItInAReceivedTopic(
+      int signer, String topic, boolean isSigned, boolean isTaken) {
+    Transaction recall = envelope(peer(signer), topic, isSigned);
+    admitMember();
+    link(2, havingReceived(() -> List.of(MEMBER), recall));
+
+    pass(20);
+
+    assertThat(sent(SHOP, Frame.Get.class)).hasSize(1);
+    assertThat(kept.contains(recall)).isEqualTo(isTaken);
+  }
+
+  @Test
+  void announcedEnvelopeOfAHubIsDeclinedBecauseNobodyHasRequestedIt() {
+    Transaction recall = envelope(MEMBER, "prices", true);
+    admitMember();
+    link(2, _ -> Optional.empty());
+
+    hub.sends(SHOP, new Frame.Announce(List.of(Samples.has(recall)), true));
+    pass(5);
+
+    assertThat(sent(SHOP, Frame.Declined.class)).hasSize(1);
+    assertThat(kept).isEmpty();
+  }
+
+  @Test
+  void streamsOfALinkedHubAreComparedOnlyWhenItsLinkEnds() {
+    Transaction recall = envelope(MEMBER, "prices", true);
+    admitMember();
+    memberLog = Optional.of(List.of());
+    linkMember();
+    link(2, havingReceived(() -> List.of(MEMBER), recall));
+    pass(60);
+    assertThat(sent(SHOP, Frame.History.Compare.class)).hasSize(1);
+
+    hub.peerDown(MEMBER);
+    pass(20);
+
+    assertThat(kept).containsExactly(recall);
+  }
+
+  @Test
+  void leafThatLosesAnotherHubIsComparedAgain() {
+    Transaction recall = envelope(MEMBER, "prices", true);
+    List<PeerId> origins = new ArrayList<>();
+    admitMember();
+    link(2, havingReceived(() -> origins, recall));
+    pass(60);
+    origins.add(MEMBER);
+
+    hub.sends(SHOP, new Frame.History.Compared(0, new Comparison.OtherHubGone()));
+    pass(20);
+
+    assertThat(kept).containsExactly(recall);
+  }
+
+  @Test
+  void leafOfVersion050IsAskedOnlyAboutItsOwnStreams() {
+    admitMember();
+    link(2, _ -> Optional.of(new Comparison.Ends(List.of(), "")));
+
+    pass(60);
+
+    assertThat(sent(SHOP, Frame.History.Compare.class)).hasSize(1);
+  }
+
+  private void admitMember() {
+    hub.happens(
+        new Input.StatementsKnown(List.of(SampleStatements.admission(8, MEMBER, MEMBER, "hub"))));
+  }
+
+  /** The leaf has published nothing. */
+  private static Behaviour havingReceived(Supplier<List<PeerId>> origins, Transaction envelope) {
+    return question ->
+        question instanceof Comparison.AskEnds ask && ask.origin().isEmpty()
+            ? Optional.of(new Comparison.Ends(List.of(), "", Optional.of(origins.get())))
+            : offering("prices", Samples.has(envelope), 0).apply(question);
+  }
+
   private static Behaviour offering(String topic, Announcement what, long nextAfter) {
     return offering(topic, List.of(what), nextAfter);
   }
@@ -477,7 +565,7 @@ final class LeafComparisonTest {
   }
 
   private Comparison.Result resultOf(Comparison.Task task, PeerId leaf) {
-    return task instanceof Comparison.FindLacks(var targets, _, _)
+    return task instanceof Comparison.FindLacks(_, var targets, _, _)
         ? new Comparison.Lacks(
             leaf,
             targets.stream()
@@ -485,7 +573,7 @@ final class LeafComparisonTest {
                 .toList(),
             Duration.ZERO,
             /* hasDamage= */ true)
-        : new Comparison.AskEnds("", 0);
+        : new Comparison.AskEnds(((Comparison.Summarise) task).origin(), "", 0);
   }
 
   private void answer(PeerId leaf, Behaviour behaviour, Frame frame) {

@@ -3,8 +3,10 @@ package dev.sorcha.peer.core;
 import static dev.sorcha.peer.core.Samples.events;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
+import static dev.sorcha.peer.core.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -14,6 +16,8 @@ import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
+import dev.sorcha.peer.core.members.SampleStatements;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
@@ -46,6 +50,27 @@ final class LeafNodeTest {
     node.fired(new Timer.LinksDue());
 
     assertThat(node.status().reachable()).isEqualTo(kept);
+  }
+
+  @Test
+  void leafTellsItsRemainingHubThatAnotherOneHasGone() {
+    TestNode leaf = started(true, false);
+    leaf.happens(
+        new Input.StatementsKnown(
+            List.of(
+                SampleStatements.admission(1, peer(1), peer(1), "first"),
+                SampleStatements.admission(2, peer(2), peer(2), "second"),
+                SampleStatements.leaf(3, peer(500), LeafRights.parse("prices", "")))));
+    for (int number = 1; number <= 2; number++) {
+      leaf.sends(
+          leaf.dialledUp(number),
+          new Frame.Hello(info(number), "test", false, true, true, true, true, false));
+    }
+
+    leaf.peerDown(peer(1));
+
+    assertThat(leaf.framesTo(peer(2), leaf.written()))
+        .containsOnlyOnce(new Frame.History.Compared(0, new Comparison.OtherHubGone()));
   }
 
   @Test

@@ -7,13 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps in which a hub and a leaf compare the leaf's own streams. No question or answer names
- * an origin, because the link does.
+ * The steps in which a hub and a leaf compare the streams of one origin. An empty {@code origin}
+ * stands for the leaf itself. Of any other, only the topics count that the leaf receives.
  */
 public final class Comparison {
 
   /** The streams of one page, which are in the order of their topics. */
   public static final int MAX_STREAMS = 64;
+
+  /** A received stream has an end for each of its eight epochs. */
+  public static final int MAX_ENDS = 8 * MAX_STREAMS;
+
+  /** The full members that a leaf names, which takes 8 KiB. */
+  public static final int MAX_ORIGINS = 256;
 
   /** A stream remembers eight epochs, each with up to 16 holes. */
   public static final int MAX_RANGES = 8 * 17;
@@ -23,7 +29,7 @@ public final class Comparison {
 
   private Comparison() {}
 
-  /** The last message of the leaf in a topic, with its signed time. */
+  /** The last message of an origin in a topic or in one of its epochs, with its signed time. */
   public record End(String topic, long epoch, long number, int clockSetbacks, long time) {}
 
   /** Message numbers, including both limits. */
@@ -54,23 +60,45 @@ public final class Comparison {
   /** The leaf's reply to a question. */
   public sealed interface Answer extends Result {}
 
-  /** Summarises the hub's page after a topic as an {@link AskEnds}. */
-  public record Summarise(String afterTopic) implements Task {}
+  /**
+   * Summarises the hub's page after a topic as an {@link AskEnds}.
+   *
+   * @param needsLoss whether the result is {@link NothingLost} unless the hub was restored or
+   *     replaced
+   */
+  public record Summarise(Optional<PeerId> origin, String afterTopic, boolean needsLoss)
+      implements Task {}
+
+  /** The hub cannot have lost messages of its own. */
+  public record NothingLost() implements Result {}
 
   /** Asks for the {@link Ends} of the page after a topic, which is empty for the first page. */
-  public record AskEnds(String afterTopic, long digest) implements Question, Result {}
+  public record AskEnds(Optional<PeerId> origin, String afterTopic, long digest)
+      implements Question, Result {}
 
   /**
    * One page of the leaf's streams.
    *
    * @param ends empty if they have the hub's digest
    * @param nextAfter the topic after which the next page begins; empty on the last page
+   * @param origins the full members whose messages the leaf stores. Only the last page of its own
+   *     streams has them, and a leaf without them understands no other origin
    */
-  public record Ends(List<End> ends, String nextAfter) implements Answer {
+  public record Ends(List<End> ends, String nextAfter, Optional<List<PeerId>> origins)
+      implements Answer {
     public Ends {
       ends = List.copyOf(ends);
+      origins = origins.map(List::copyOf);
+    }
+
+    /** A page without origins. */
+    public Ends(List<End> ends, String nextAfter) {
+      this(ends, nextAfter, Optional.empty());
     }
   }
+
+  /** Tells a hub, without a question, that the leaf has lost the link to another one. */
+  public record OtherHubGone() implements Answer {}
 
   /** A leaf's end, and the highest number of its epoch that a linked member has passed, or 0. */
   public record Target(End end, long passedByMembers) {}
@@ -81,7 +109,8 @@ public final class Comparison {
    * @param isFinal whether the leaf has supplied what it can, so that the rest is reported
    * @param firstStart when the hub first started, which a restore does not change
    */
-  public record FindLacks(List<Target> targets, boolean isFinal, OptionalInstant firstStart)
+  public record FindLacks(
+      Optional<PeerId> origin, List<Target> targets, boolean isFinal, OptionalInstant firstStart)
       implements Task {
     public FindLacks {
       targets = List.copyOf(targets);
@@ -89,7 +118,7 @@ public final class Comparison {
   }
 
   /**
-   * The incomplete streams, and the ID under which the leaf's messages are delivered.
+   * The incomplete streams, and the ID under which their messages are delivered.
    *
    * @param indexAge how far back the index knows what the hub has had; negative if the clock has
    *     been set back to before that
@@ -121,7 +150,8 @@ public final class Comparison {
    *
    * @param limit empty if the hub has forgotten nothing
    */
-  public record AskOffer(Lack lack, long after, Optional<AgeLimit> limit) implements Question {}
+  public record AskOffer(Optional<PeerId> origin, Lack lack, long after, Optional<AgeLimit> limit)
+      implements Question {}
 
   /**
    * Envelopes that the hub lacks, oldest first.

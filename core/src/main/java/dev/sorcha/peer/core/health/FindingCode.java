@@ -676,8 +676,9 @@ public enum FindingCode {
       "topics.unrecovered",
       Severity.WARNING,
       Duration.ZERO,
-      "Messages of a leaf could not be recovered",
-      "A leaf has published messages that neither this node nor a linked member has. The leaf has"
+      "Messages could not be recovered from a leaf",
+      "A leaf has published or received messages that neither this node nor a linked member has."
+          + " They exceed 1 MiB, or the leaf has"
           + " pruned them, has given them up as dead letters, or may no longer publish in their"
           + " topic. Or they are so old that this node cannot tell whether it has had them. The"
           + " finding ends when they arrive, or after a day.",

@@ -29,10 +29,10 @@ public record TopicFacts(
   /**
    * A stream of which a hub lacks messages.
    *
-   * @param leaf the name of its origin
-   * @param isGranted whether the leaf may still publish in the topic
+   * @param origin its name
+   * @param isGranted false if that is a leaf which may no longer publish in the topic
    */
-  public record Unrecovered(String leaf, String topic, boolean isGranted) {}
+  public record Unrecovered(String origin, String topic, boolean isGranted) {}
 
   /**
    * Messages that wait for earlier ones.

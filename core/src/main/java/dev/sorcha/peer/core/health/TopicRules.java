@@ -145,7 +145,7 @@ public final class TopicRules {
             .map(it ->
                 "of %s in %s (%s)"
                     .formatted(
-                        it.leaf(),
+                        it.origin(),
                         it.topic(),
                         it.isGranted() ? "the leaf cannot supply them" : "its right has ended"))
             .toList();

@@ -63,7 +63,7 @@ public final class LeafFrames {
           Frame.DialedBack _ ->
           Sender.NEITHER;
 
-      // A leaf offers its own envelopes, which LeafIntake checks.
+      // A leaf offers envelopes, which LeafIntake checks.
       case Frame.Announce announce -> leafIf(announce.wantsCustody());
       case Frame.Stored _, Frame.Declined _ -> Sender.HUB;
       case Frame.History.Compare _ -> Sender.HUB;

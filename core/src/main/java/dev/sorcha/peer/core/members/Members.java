@@ -58,6 +58,7 @@ public final class Members {
 
   private Map<PeerId, LeafRights> admittedLeaves = new LinkedHashMap<>();
   private Map<PeerId, Roster.Member> leavesByKey = new LinkedHashMap<>();
+  private Optional<Roster> withLeaves = Optional.empty();
   private Optional<LeafGrants> ownGrants = Optional.empty();
   private List<PeerId> hubs = List.of();
   private boolean isAloneWithLeaves;
@@ -148,6 +149,11 @@ public final class Members {
     return Optional.ofNullable(leavesByKey.get(key)).map(Roster.Member::keys).orElse(List.of());
   }
 
+  /** The member that has this ID or has had this key. Only a network with leaves knows any. */
+  public Optional<Roster.Member> memberOf(PeerId key) {
+    return withLeaves.flatMap(roster -> roster.member(key));
+  }
+
   /** The newest key of the leaf that has had this key; empty if it is removed or no leaf. */
   public Optional<PeerId> newestKeyOfLeaf(PeerId key) {
     return Optional.ofNullable(leavesByKey.get(key))
@@ -164,11 +170,12 @@ public final class Members {
     return isAloneWithLeaves;
   }
 
-  List<PeerId> hubs() {
+  public List<PeerId> hubs() {
     return hubs;
   }
 
   void onLeaves(Roster roster) {
+    withLeaves = Optional.of(roster);
     hubs = roster.hubs();
     List<Roster.Member> others =
         roster.members().stream().filter(it -> !it.isRemoved() && !it.key().equals(self)).toList();

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.history.Ages;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
@@ -14,15 +15,16 @@ import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 /**
- * One comparison of a hub with the streams of one leaf, page by page.
+ * One comparison of a hub with a leaf's streams of one origin, page by page.
  *
  * <pre>
  *   SUMMARISE ─► CHECK ─► READ_LOGS ─► CHECK ─► FETCH ─► REPORT ─► the next page, or DONE
@@ -31,8 +33,9 @@ import java.util.stream.IntStream;
  * <p>A page ends as soon as nothing of it is lacking. A step begins only at a tick, so no answer of
  * the leaf can cause more than one question and one task for the index in a second.
  *
- * <p>With priority topics, a first pass fetches only their small envelopes, even during a backlog.
- * It reports nothing, because the ordinary pass then covers all streams.
+ * <p>The leaf's own streams must rest before they are fetched, because its outbox may be delivering
+ * them. With priority topics, a first pass fetches only their small envelopes, even during a
+ * backlog. It reports nothing, because the ordinary pass then covers all streams.
  */
 final class LeafComparison {
 
@@ -58,6 +61,8 @@ final class LeafComparison {
   private record NextOffer(Comparison.Lack lack, long after) {}
 
   private final PeerId leaf;
+  private final Optional<PeerId> origin;
+  private final boolean needsLoss;
   private final LeafComparisons.Hub hub;
   private final LongSupplier questionNumbers;
   private final PriorityTopics priority;
@@ -67,6 +72,7 @@ final class LeafComparison {
   private Optional<OpenQuestion> open = Optional.empty();
 
   private String nextPageAfter = "";
+  private Optional<List<PeerId>> receivedOrigins = Optional.empty();
   private List<Comparison.Target> targets = List.of();
   private Optional<Comparison.Lacks> lacks = Optional.empty();
   private OptionalInstant arrivingUntil = OptionalInstant.NONE;
@@ -81,16 +87,37 @@ final class LeafComparison {
   /** Those that the hub had at the offer. Later ones may displace their IDs from its memory. */
   private List<TxId> known = List.of();
 
-  LeafComparison(PeerId leaf, LeafComparisons.Hub hub, LongSupplier questionNumbers) {
+  /** See {@link Comparison.Summarise} for the origin and {@code needsLoss}. */
+  LeafComparison(
+      PeerId leaf,
+      Optional<PeerId> origin,
+      boolean needsLoss,
+      LeafComparisons.Hub hub,
+      LongSupplier questionNumbers) {
     this.leaf = leaf;
+    this.origin = origin;
+    this.needsLoss = needsLoss;
     this.hub = hub;
     this.questionNumbers = questionNumbers;
-    this.priority = hub.priorityOf(leaf);
+    this.priority = origin.isEmpty() ? hub.priorityOf(leaf) : PriorityTopics.NONE;
     this.isPriorityPass = !priority.isEmpty();
   }
 
   Step step() {
     return step;
+  }
+
+  Optional<PeerId> origin() {
+    return origin;
+  }
+
+  /** See {@link Comparison.Ends#origins}. */
+  Optional<List<PeerId>> receivedOrigins() {
+    return receivedOrigins;
+  }
+
+  boolean awaits(TxId id) {
+    return awaited.contains(id);
   }
 
   /** Takes the next step, and returns its task for the index if it has one. */
@@ -103,9 +130,10 @@ final class LeafComparison {
       continueFetching(now, out);
     }
     return switch (step) {
-      case SUMMARISE -> Optional.of(new Comparison.Summarise(nextPageAfter));
+      case SUMMARISE -> Optional.of(new Comparison.Summarise(origin, nextPageAfter, needsLoss));
       case CHECK, REPORT ->
-          Optional.of(new Comparison.FindLacks(targets, step == Step.REPORT, hub.firstStart()));
+          Optional.of(
+              new Comparison.FindLacks(origin, targets, step == Step.REPORT, hub.firstStart()));
       case READ_LOGS, FETCH, DONE, FAILED -> Optional.empty();
     };
   }
@@ -117,7 +145,7 @@ final class LeafComparison {
       step = awaited.stream().anyMatch(hub::isFetching) ? step : Step.FAILED;
     } else if (!unasked.isEmpty()) {
       NextOffer next = unasked.remove();
-      ask(new Comparison.AskOffer(next.lack(), next.after(), ageLimit(now)), now, out);
+      ask(new Comparison.AskOffer(origin, next.lack(), next.after(), ageLimit(now)), now, out);
     } else if (isPriorityPass) {
       endPage();
     } else {
@@ -142,6 +170,7 @@ final class LeafComparison {
   void onResult(Comparison.Result result, Instant now, Effects out) {
     switch (result) {
       case Comparison.AskEnds question -> ask(question, now, out);
+      case Comparison.NothingLost() -> step = Step.DONE;
       case Comparison.Lacks found -> onLacks(found, now);
       case Comparison.Answer _ -> throw new AssertionError("only a leaf's index answers questions");
     }
@@ -158,13 +187,19 @@ final class LeafComparison {
     indexedSince = OptionalInstant.of(now.minus(found.indexAge()));
     if (found.lacks().isEmpty() || step == Step.REPORT) {
       endPage();
-    } else if (isUnchanged && !arrivingUntil.isAfter(now) && !mayComeWithBacklog(now)) {
+    } else if (origin.isPresent()
+        || (isUnchanged && !arrivingUntil.isAfter(now) && !mayComeWithBacklog(now))) {
       step = hasReadLogs ? Step.FETCH : Step.READ_LOGS;
       unasked.clear();
       found.lacks().stream()
-          .filter(lack -> hub.rightsOf(leaf).mayPublish(lack.end().topic()))
+          .filter(lack -> maySupply(lack.end().topic()))
           .forEach(lack -> unasked.add(new NextOffer(lack, 0)));
     }
+  }
+
+  private boolean maySupply(String topic) {
+    LeafRights rights = hub.rightsOf(leaf);
+    return origin.isEmpty() ? rights.mayPublish(topic) : rights.mayReceive(topic);
   }
 
   /** The part of a result that arrivals change. The members' answers also move its start time. */
@@ -215,11 +250,13 @@ final class LeafComparison {
 
   private void onEnds(Comparison.Ends page) {
     nextPageAfter = page.nextAfter();
+    receivedOrigins = page.origins();
     hasDifferences |= !page.ends().isEmpty();
     targets =
         page.ends().stream()
             .filter(end -> !isPriorityPass || priority.matches(end.topic()))
             .map(end -> new Comparison.Target(end, 0))
+            .limit(origin.isEmpty() ? Comparison.MAX_STREAMS : Comparison.MAX_ENDS)
             .toList();
     step = Step.CHECK;
     if (targets.isEmpty()) {
@@ -253,9 +290,16 @@ final class LeafComparison {
       return;
     }
     List<Comparison.Lack> asked = lacks.orElseThrow().lacks();
+    Map<Comparison.End, Long> answers = new LinkedHashMap<>();
+    for (int i = 0; i < asked.size(); i++) {
+      answers.put(asked.get(i).end(), passed.get().get(i));
+    }
+    // A received stream has several ends, and only one was asked about.
     targets =
-        IntStream.range(0, asked.size())
-            .mapToObj(i -> new Comparison.Target(asked.get(i).end(), passed.get().get(i)))
+        targets.stream()
+            .map(Comparison.Target::end)
+            .filter(end -> origin.isPresent() || answers.containsKey(end))
+            .map(end -> new Comparison.Target(end, answers.getOrDefault(end, 0L)))
             .toList();
     hasReadLogs = true;
     step = Step.CHECK;

@@ -16,13 +16,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Decides when a hub compares streams with its leaves: when a link opens, when it can store again,
- * when it asks about a hole, and when it learns of a further right to publish.
+ * when it asks about a hole, when it learns of a further right to publish, and when the leaf loses
+ * another hub.
+ *
+ * <p>The leaf's own streams come first. It then names the full members whose messages it has, and
+ * the hub compares the streams of each as soon as it has no link to that member.
  *
  * <p>Invariants: no leaf waits for another one's answer. Each has at most one task at the index,
  * however often it links again.
@@ -37,6 +42,11 @@ public final class LeafComparisons {
   /** What a comparison needs from the rest of the hub. */
   public interface Hub {
     LeafRights rightsOf(PeerId leaf);
+
+    /** Whether an origin is a full member, or was one, whose log this hub cannot read. */
+    boolean isUnlinkedFullMember(PeerId origin);
+
+    boolean isSelf(PeerId origin);
 
     /** The topics that are recovered first. */
     PriorityTopics priorityOf(PeerId leaf);
@@ -65,12 +75,25 @@ public final class LeafComparisons {
   /** A question for the linked members, after which their logs are read. */
   public record MemberQuestion(List<StreamMark> marks, Consumer<Optional<List<Long>>> onEnded) {}
 
+  private static final class Pause {
+    OptionalInstant until = OptionalInstant.NONE;
+    Duration length = MIN_PAUSE;
+
+    void begin(boolean hasFailed, Instant now) {
+      length = hasFailed ? Times.shorter(length.multipliedBy(2), MAX_PAUSE) : MIN_PAUSE;
+      until = OptionalInstant.of(now.plus(length));
+    }
+  }
+
   private static final class Leaf {
     Optional<LeafComparison> running = Optional.empty();
     boolean isDue = true;
     List<String> granted = List.of();
-    OptionalInstant notBefore = OptionalInstant.NONE;
-    Duration pause = MIN_PAUSE;
+    final Pause ofOwn = new Pause();
+    final Pause ofReceived = new Pause();
+
+    /** The origins that the leaf has last named, and that were not compared since. */
+    final LinkedHashSet<PeerId> uncompared = new LinkedHashSet<>();
 
     /** The latest signed time of an envelope that has waited behind a hole. */
     long askedThrough = Long.MIN_VALUE;
@@ -155,15 +178,28 @@ public final class LeafComparisons {
         leaf.compareAgain();
       }
       leaf.granted = granted;
-      if (leaf.running.isEmpty() && leaf.isDue && !leaf.notBefore.isAfter(now)) {
-        leaf.isDue = false;
-        leaf.comparingThrough = leaf.askedThrough;
-        leaf.running = Optional.of(new LeafComparison(key, hub, () -> ++questions));
+      if (leaf.running.isEmpty()) {
+        leaf.running = next(key, leaf, now);
       }
       if (leaf.running.isPresent() && !atIndex.containsKey(key)) {
         advance(key, leaf, leaf.running.get(), now, out);
       }
     });
+  }
+
+  private Optional<LeafComparison> next(PeerId key, Leaf leaf, Instant now) {
+    if (leaf.isDue && !leaf.ofOwn.until.isAfter(now)) {
+      leaf.isDue = false;
+      leaf.comparingThrough = leaf.askedThrough;
+      return Optional.of(new LeafComparison(key, Optional.empty(), false, hub, () -> ++questions));
+    }
+    if (leaf.ofReceived.until.isAfter(now)) {
+      return Optional.empty();
+    }
+    Optional<PeerId> origin =
+        leaf.uncompared.stream().filter(hub::isUnlinkedFullMember).findFirst();
+    return origin.map(
+        it -> new LeafComparison(key, origin, hub.isSelf(it), hub, () -> ++questions));
   }
 
   private void advance(PeerId key, Leaf leaf, LeafComparison comparison, Instant now, Effects out) {
@@ -173,19 +209,37 @@ public final class LeafComparisons {
           atIndex.put(key, comparison);
           out.history(new Effect.CompareStreams(key, key, task));
         });
-    if (comparison.step() == LeafComparison.Step.DONE) {
-      leaf.comparedThrough = leaf.comparingThrough;
-      end(leaf, MIN_PAUSE, now);
-    } else if (comparison.step() == LeafComparison.Step.FAILED) {
-      leaf.isDue = true;
-      end(leaf, leaf.pause.multipliedBy(2), now);
+    boolean hasFailed = comparison.step() == LeafComparison.Step.FAILED;
+    if (hasFailed || comparison.step() == LeafComparison.Step.DONE) {
+      leaf.running = Optional.empty();
+      comparison
+          .origin()
+          .ifPresentOrElse(
+              origin -> onReceivedEnded(leaf, origin, hasFailed, now),
+              () -> onOwnEnded(leaf, comparison, hasFailed, now));
     }
   }
 
-  private static void end(Leaf leaf, Duration pause, Instant now) {
-    leaf.running = Optional.empty();
-    leaf.pause = Times.shorter(pause, MAX_PAUSE);
-    leaf.notBefore = OptionalInstant.of(now.plus(leaf.pause));
+  private static void onOwnEnded(Leaf leaf, LeafComparison ended, boolean hasFailed, Instant now) {
+    leaf.ofOwn.begin(hasFailed, now);
+    if (hasFailed) {
+      leaf.isDue = true;
+    } else {
+      leaf.comparedThrough = leaf.comparingThrough;
+      leaf.uncompared.clear();
+      ended.receivedOrigins().ifPresent(leaf.uncompared::addAll);
+    }
+  }
+
+  /** An origin that keeps failing goes to the back, and so does not shut out the others. */
+  private static void onReceivedEnded(Leaf leaf, PeerId origin, boolean hasFailed, Instant now) {
+    if (hasFailed) {
+      leaf.ofReceived.begin(true, now);
+      leaf.uncompared.addLast(origin);
+    } else {
+      leaf.ofReceived.length = MIN_PAUSE;
+      leaf.uncompared.remove(origin);
+    }
   }
 
   /** Without a result, the task is repeated at the next tick. */
@@ -197,7 +251,16 @@ public final class LeafComparisons {
   }
 
   public void onAnswer(PeerId leaf, Frame.History.Compared frame, Instant now, Effects out) {
-    running(leaf).ifPresent(it -> it.onAnswer(frame, now, out));
+    if (frame.answer() instanceof Comparison.OtherHubGone) {
+      Optional.ofNullable(leaves.get(leaf)).ifPresent(it -> it.isDue = true);
+    } else {
+      running(leaf).ifPresent(it -> it.onAnswer(frame, now, out));
+    }
+  }
+
+  /** The other member among whose streams this hub has requested an envelope from a leaf. */
+  public Optional<PeerId> requestedOrigin(PeerId leaf, TxId id) {
+    return running(leaf).filter(it -> it.awaits(id)).flatMap(LeafComparison::origin);
   }
 
   /** The leaf does not have a body after all, or the hub has declined it. */

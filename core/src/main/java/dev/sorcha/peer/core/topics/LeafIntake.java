@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.topics;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Offence;
+import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -12,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Decides whether a hub takes what a leaf offers: only the leaf's own envelopes in its granted
- * topics.
+ * Decides whether a hub takes what a leaf offers: the leaf's own envelopes in the topics that it
+ * may publish, and those that the hub has requested back in the topics that it receives.
  */
 public final class LeafIntake {
 
@@ -49,23 +50,38 @@ public final class LeafIntake {
    */
   public Optional<Refusal> refusalOf(
       PeerId leaf, LeafRights rights, TxId claimed, Transaction body) {
+    return refusalOf(leaf, rights, Optional.empty(), claimed, body);
+  }
+
+  /**
+   * The same for a body that may be another member's.
+   *
+   * @param requested the member among whose streams the hub has requested this body
+   */
+  public Optional<Refusal> refusalOf(
+      PeerId leaf,
+      LeafRights rights,
+      Optional<Roster.Member> requested,
+      TxId claimed,
+      Transaction body) {
     if (!body.id().equals(claimed)) {
       return offence(Offence.WRONG_BYTES);
     }
     if (isTooLarge(body.size())) {
       return declined(DeclineReason.TOO_LARGE);
     }
-    Optional<Envelopes.Parsed> own =
-        envelopes
-            .parse(body)
-            .filter(it -> it.key().equals(leaf) || keys.apply(leaf).contains(it.key()));
-    if (own.isEmpty()) {
+    Envelopes.Parsed envelope = envelopes.parse(body).orElse(null);
+    if (envelope == null) {
       return declined(DeclineReason.NOT_OWN_ENVELOPE);
     }
-    if (!rights.mayPublish(own.get().topic())) {
+    boolean isOwn = envelope.key().equals(leaf) || keys.apply(leaf).contains(envelope.key());
+    if (!isOwn && requested.filter(it -> it.keys().contains(envelope.key())).isEmpty()) {
+      return declined(DeclineReason.NOT_OWN_ENVELOPE);
+    }
+    if (!(isOwn ? rights.mayPublish(envelope.topic()) : rights.mayReceive(envelope.topic()))) {
       return declined(DeclineReason.TOPIC_NOT_GRANTED);
     }
-    return own.get().isSigned().getAsBoolean() ? Optional.empty() : offence(Offence.MALFORMED);
+    return envelope.isSigned().getAsBoolean() ? Optional.empty() : offence(Offence.MALFORMED);
   }
 
   private static Optional<Refusal> declined(DeclineReason reason) {

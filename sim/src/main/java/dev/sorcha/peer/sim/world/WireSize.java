@@ -117,13 +117,18 @@ public final class WireSize {
               NUMBER + marks.stream().mapToInt(StreamMark::sizeBytes).sum();
           case Frame.History.StreamsPassed(_, var passed) -> NUMBER * (1 + passed.size());
           case Frame.History.Compare(_, Comparison.AskEnds ask) ->
-              2 * NUMBER + ask.afterTopic().length();
-          case Frame.History.Compare(_, Comparison.AskOffer(var lack, _, var limit)) ->
+              2 * NUMBER + ask.afterTopic().length() + (ask.origin().isPresent() ? ID : 0);
+          case Frame.History.Compare(_, Comparison.AskOffer(var origin, var lack, _, var limit)) ->
               end(lack.end())
+                  + (origin.isPresent() ? ID : 0)
                   + 3 * NUMBER * (1 + lack.unwanted().size())
                   + (limit.isPresent() ? 2 * NUMBER : 0);
-          case Frame.History.Compared(_, Comparison.Ends(var ends, var next)) ->
-              NUMBER + next.length() + ends.stream().mapToInt(WireSize::end).sum();
+          case Frame.History.Compared(_, Comparison.Ends(var ends, var next, var origins)) ->
+              NUMBER
+                  + next.length()
+                  + ends.stream().mapToInt(WireSize::end).sum()
+                  + ID * origins.map(List::size).orElse(0);
+          case Frame.History.Compared(_, Comparison.OtherHubGone _) -> 2;
           case Frame.History.Compared(_, Comparison.Offer offer) ->
               2 * NUMBER + LISTS + ENTRY * offer.envelopes().size();
           case Frame.History.Refused _, Frame.History.More _ -> 0;

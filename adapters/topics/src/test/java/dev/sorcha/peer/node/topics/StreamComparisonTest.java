@@ -245,7 +245,8 @@ final class StreamComparisonTest {
     var withdrawn = new LeafRights(List.of(), List.of(), List.of("stock"));
     hub.topics.leaves().connect(_ -> Optional.of(withdrawn), _ -> {});
     var end = new Comparison.Target(ends("").ends().getFirst(), 0);
-    perform(hub, new Comparison.FindLacks(List.of(end), true, OptionalInstant.NONE));
+    perform(
+        hub, new Comparison.FindLacks(Optional.empty(), List.of(end), true, OptionalInstant.NONE));
 
     connect(hub);
 
@@ -330,12 +331,12 @@ final class StreamComparisonTest {
                     new Comparison.End(topic, 1, Long.MAX_VALUE, 0, Long.MAX_VALUE), 0))
             .toList();
 
-    perform(hub, new Comparison.FindLacks(invented, true, OptionalInstant.NONE));
+    perform(hub, new Comparison.FindLacks(Optional.empty(), invented, true, OptionalInstant.NONE));
     hub.pass(1);
 
     assertThat(hub.topics.facts().unrecovered())
         .hasSize(4)
-        .allMatch(it -> it.leaf().equals("mill") && it.topic().startsWith("stock."));
+        .allMatch(it -> it.origin().equals("mill") && it.topic().startsWith("stock."));
     assertThat(hub.index().last()).isZero();
   }
 
@@ -359,7 +360,10 @@ final class StreamComparisonTest {
 
   private Comparison.Ends ends(String afterTopic) {
     return (Comparison.Ends)
-        perform(leaf, (Comparison.AskEnds) perform(hub, new Comparison.Summarise(afterTopic)));
+        perform(
+            leaf,
+            (Comparison.AskEnds)
+                perform(hub, new Comparison.Summarise(Optional.empty(), afterTopic, false)));
   }
 
   /** Compares the first page, and transfers nothing. */
@@ -375,17 +379,22 @@ final class StreamComparisonTest {
     List<String> offered = new ArrayList<>();
     for (var lack :
         ((Comparison.Lacks)
-                perform(hub, new Comparison.FindLacks(targets, false, OptionalInstant.NONE)))
+                perform(
+                    hub,
+                    new Comparison.FindLacks(
+                        Optional.empty(), targets, false, OptionalInstant.NONE)))
             .lacks()) {
       long after = 0;
       do {
-        var offer = (Comparison.Offer) perform(leaf, new Comparison.AskOffer(lack, after, limit));
+        var offer =
+            (Comparison.Offer)
+                perform(leaf, new Comparison.AskOffer(Optional.empty(), lack, after, limit));
         assertThat(offer.envelopes()).hasSizeLessThanOrEqualTo(Comparison.MAX_OFFERED);
         offer.envelopes().forEach(it -> offered.add(names.get(it.id())));
         after = offer.nextAfter();
       } while (after > 0);
     }
-    perform(hub, new Comparison.FindLacks(targets, true, OptionalInstant.NONE));
+    perform(hub, new Comparison.FindLacks(Optional.empty(), targets, true, OptionalInstant.NONE));
     return offered;
   }
 

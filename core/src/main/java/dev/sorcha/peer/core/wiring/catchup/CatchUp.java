@@ -227,7 +227,7 @@ public final class CatchUp {
     server.onPeerDown(peer);
     leaves.onLinkGone(peer, out);
     questions.onPeerDown(peer);
-    recovery.onPeerDown(peer);
+    recovery.onPeerDown(peer, out);
     hints.reader().onPeerDown(peer);
     hints.server().onPeerDown(peer);
     reader.onPeerDown(peer, now, out);

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.wiring.catchup;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
@@ -83,10 +84,16 @@ public final class LeafRecovery implements LeafComparisons.Hub {
     }
   }
 
-  void onPeerDown(PeerId peer) {
+  void onPeerDown(PeerId peer, Effects out) {
     inquiries.onPeerDown(peer);
     comparisons.onPeerDown(peer);
     questions.onPeerDown(peer);
+    if (config.membership().isLeaf() && members.memberOf(peer).isPresent()) {
+      var notice = new Frame.History.Compared(0, new Comparison.OtherHubGone());
+      members.hubs().stream()
+          .filter(hub -> !hub.equals(peer) && streams.comparesStreams(hub))
+          .forEach(hub -> out.send(hub, notice));
+    }
   }
 
   /** No answer settles a hole in a linked leaf's stream until the leaf has offered what it has. */
@@ -129,6 +136,22 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   @Override
   public LeafRights rightsOf(PeerId leaf) {
     return members.rightsOf(leaf).orElse(LeafRights.NONE);
+  }
+
+  @Override
+  public boolean isUnlinkedFullMember(PeerId origin) {
+    return members
+        .memberOf(origin)
+        .filter(it -> !it.isLeaf() && !it.readOnly() && !streams.servesLog(it.key()))
+        .isPresent();
+  }
+
+  @Override
+  public boolean isSelf(PeerId origin) {
+    return members
+        .memberOf(origin)
+        .filter(it -> it.keys().contains(config.self().id()))
+        .isPresent();
   }
 
   /** Without hints, the hub could not tell a lost envelope from one in the leaf's backlog. */

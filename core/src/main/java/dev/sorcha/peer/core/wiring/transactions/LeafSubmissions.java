@@ -90,7 +90,11 @@ public final class LeafSubmissions {
     gossip.pulls().onLeafServed(leaf, id, body.transaction().size(), now);
     Optional<LeafIntake.Refusal> refusal =
         intake.refusalOf(
-            leaf, members.rightsOf(leaf).orElse(LeafRights.NONE), id, body.transaction());
+            leaf,
+            members.rightsOf(leaf).orElse(LeafRights.NONE),
+            comparisons.requestedOrigin(leaf, id).flatMap(members::memberOf),
+            id,
+            body.transaction());
     if (refusal.isEmpty()) {
       incoming.onBody(leaf, id, body.transaction(), now, out);
       return;

@@ -26,7 +26,6 @@ final class TableLivesTest {
         .contains(
             "REPEAT=",
             "UNPUBLISHED=",
-            "INCOMPLETE=",
             "COMPLETE_AT_A_LEAF=",
             "COMPLETE_FROM_A_LEAF=");
   }
@@ -37,6 +36,28 @@ final class TableLivesTest {
 
     assertThat(life.broken()).as(life::toString).isEmpty();
     assertThat(life.toString()).contains(TableCheck.Event.PAUSED + "=1");
+  }
+
+  @Test
+  void newSiteThatGetsOnlyAChangeIsIncompleteUntilTheRepeat() {
+    Transcript life =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              World world = script.lifetime.world;
+              world.tables.turnOn(1, Tables.Bug.NONE);
+              Node office = script.start();
+              Node shop = script.start();
+              world.tables.replace(office.running().orElseThrow(), 0);
+              script.pass(Duration.ofSeconds(3));
+              script.importHistory(world.scenario.ids(), office, shop);
+              world.tables.change(office.running().orElseThrow());
+              script.start();
+            });
+
+    assertThat(life.broken()).as(life::toString).isEmpty();
+    assertThat(life.toString()).contains(TableCheck.Event.INCOMPLETE + "=");
   }
 
   @ParameterizedTest

@@ -2,8 +2,10 @@ package dev.sorcha.peer.node.peerport.codec;
 
 import static dev.sorcha.peer.node.peerport.codec.HistoryCodec.sequence;
 
+import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Frame.History;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.wire.link.CompareStreams;
 import dev.sorcha.peer.wire.link.StreamEnd;
@@ -22,9 +24,12 @@ final class ComparisonCodec {
   static CompareStreams encode(History.Compare frame) {
     CompareStreams.Builder message = CompareStreams.newBuilder().setQuestion(frame.number());
     switch (frame.question()) {
-      case Comparison.AskEnds(var afterTopic, var digest) ->
-          message.setAfterTopic(afterTopic).setDigest(digest);
-      case Comparison.AskOffer(var lack, var after, var limit) -> {
+      case Comparison.AskEnds(var origin, var afterTopic, var digest) -> {
+        origin.map(LogCodec::bytes).ifPresent(message::setOrigin);
+        message.setAfterTopic(afterTopic).setDigest(digest);
+      }
+      case Comparison.AskOffer(var origin, var lack, var after, var limit) -> {
+        origin.map(LogCodec::bytes).ifPresent(message::setOrigin);
         message
             .setLacking(encode(lack.end()))
             .setFromStart(lack.fromStart())
@@ -49,10 +54,13 @@ final class ComparisonCodec {
   static StreamsCompared encode(History.Compared frame) {
     StreamsCompared.Builder message = StreamsCompared.newBuilder().setQuestion(frame.number());
     switch (frame.answer()) {
-      case Comparison.Ends(var ends, var nextAfter) ->
+      case Comparison.Ends(var ends, var nextAfter, var origins) ->
           message
               .addAllEnds(ends.stream().map(ComparisonCodec::encode).toList())
-              .setNextTopic(nextAfter);
+              .setNextTopic(nextAfter)
+              .setOffersReceived(origins.isPresent())
+              .addAllOrigins(origins.orElse(List.of()).stream().map(LogCodec::bytes).toList());
+      case Comparison.OtherHubGone() -> message.setOtherHubGone(true);
       case Comparison.Offer(var envelopes, var nextAfter) ->
           message
               .setIsOffer(true)
@@ -74,10 +82,15 @@ final class ComparisonCodec {
   }
 
   static History decode(CompareStreams message) throws MalformedMessageException {
+    Optional<PeerId> origin =
+        message.getOrigin().isEmpty()
+            ? Optional.empty()
+            : Optional.of(LogCodec.peer("origin", message.getOrigin()));
     if (!message.hasLacking()) {
       return new History.Compare(
           message.getQuestion(),
-          new Comparison.AskEnds(topicOrEmpty(message.getAfterTopic()), message.getDigest()));
+          new Comparison.AskEnds(
+              origin, topicOrEmpty(message.getAfterTopic()), message.getDigest()));
     }
     FieldRange.atMost("unwanted", message.getUnwantedCount(), Comparison.MAX_RANGES);
     List<Comparison.Range> unwanted =
@@ -97,10 +110,13 @@ final class ComparisonCodec {
     return new History.Compare(
         message.getQuestion(),
         new Comparison.AskOffer(
-            lack, sequence("after_position", message.getAfterPosition()), limit));
+            origin, lack, sequence("after_position", message.getAfterPosition()), limit));
   }
 
   static History decode(StreamsCompared message) throws MalformedMessageException {
+    if (message.getOtherHubGone()) {
+      return new History.Compared(message.getQuestion(), new Comparison.OtherHubGone());
+    }
     if (message.getIsOffer()) {
       FieldRange.atMost("sizes", message.getSizesCount(), Comparison.MAX_OFFERED);
       return new History.Compared(
@@ -109,13 +125,37 @@ final class ComparisonCodec {
               LinkCodec.entries(message.getHashes(), message.getSizesList()),
               sequence("next_position", message.getNextPosition())));
     }
-    FieldRange.atMost("ends", message.getEndsCount(), Comparison.MAX_STREAMS);
+    List<Comparison.End> ends = ends(message.getEndsList());
+    int topics = (int) ends.stream().map(Comparison.End::topic).distinct().count();
+    FieldRange.atMost("streams", topics, Comparison.MAX_STREAMS);
+    return new History.Compared(
+        message.getQuestion(),
+        new Comparison.Ends(
+            ends,
+            topicOrEmpty(message.getNextTopic()),
+            message.getOffersReceived()
+                ? Optional.of(members("origins", message.getOriginsList()))
+                : Optional.empty()));
+  }
+
+  private static List<Comparison.End> ends(List<StreamEnd> encoded)
+      throws MalformedMessageException {
+    FieldRange.atMost("ends", encoded.size(), Comparison.MAX_ENDS);
     List<Comparison.End> ends = new ArrayList<>();
-    for (StreamEnd end : message.getEndsList()) {
+    for (StreamEnd end : encoded) {
       ends.add(decode(end));
     }
-    return new History.Compared(
-        message.getQuestion(), new Comparison.Ends(ends, topicOrEmpty(message.getNextTopic())));
+    return ends;
+  }
+
+  private static List<PeerId> members(String field, List<ByteString> encoded)
+      throws MalformedMessageException {
+    FieldRange.atMost(field, encoded.size(), Comparison.MAX_ORIGINS);
+    List<PeerId> members = new ArrayList<>();
+    for (ByteString member : encoded) {
+      members.add(LogCodec.peer(field, member));
+    }
+    return members;
   }
 
   private static Comparison.End decode(StreamEnd end) throws MalformedMessageException {

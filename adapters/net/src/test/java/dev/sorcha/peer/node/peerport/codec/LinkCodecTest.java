@@ -37,6 +37,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -71,10 +72,11 @@ final class LinkCodecTest {
               1, List.of(new StreamMark(INFO.id(), "orders", -2, 1, 3, 4))),
           new Frame.History.StreamsPassed(1, List.of(0L, Long.MAX_VALUE)),
           new Frame.Hello(INFO, "test/1", false, true, true, false, true, false),
-          new Frame.History.Compare(1, new Comparison.AskEnds("sales", -1)),
+          new Frame.History.Compare(1, new Comparison.AskEnds(Optional.empty(), "sales", -1)),
           new Frame.History.Compare(
               2,
               new Comparison.AskOffer(
+                  Optional.empty(),
                   new Comparison.Lack(
                       new Comparison.End("sales", -2, 9, 1, 4),
                       List.of(new Comparison.Range(-2, 1, 3)),
@@ -85,6 +87,10 @@ final class LinkCodecTest {
                       new Comparison.AgeLimit(Duration.ofMillis(7), Instant.ofEpochMilli(8))))),
           new Frame.History.Compared(
               1, new Comparison.Ends(List.of(new Comparison.End("sales", -2, 9, 1, 4)), "sales")),
+          new Frame.History.Compare(1, new Comparison.AskEnds(Optional.of(INFO.id()), "", -1)),
+          new Frame.History.Compared(
+              1, new Comparison.Ends(List.of(), "", Optional.of(List.of(INFO.id())))),
+          new Frame.History.Compared(0, new Comparison.OtherHubGone()),
           new Frame.History.AskHints(3, Optional.empty()),
           new Frame.History.Hints(
               3, 9, List.of(new Announcement(ID, 3)), List.of(new Announcement(ID, 4))),
@@ -198,7 +204,14 @@ final class LinkCodecTest {
     for (Comparison.Answer answer :
         List.of(
             new Comparison.Ends(List.of(new Comparison.End("s".repeat(129), 1, 1, 0, 0)), ""),
-            new Comparison.Ends(Collections.nCopies(Comparison.MAX_STREAMS + 1, end), ""),
+            new Comparison.Ends(Collections.nCopies(Comparison.MAX_ENDS + 1, end), ""),
+            new Comparison.Ends(
+                IntStream.rangeClosed(0, Comparison.MAX_STREAMS)
+                    .mapToObj(i -> new Comparison.End("sales" + i, 1, 1, 0, 0))
+                    .toList(),
+                ""),
+            new Comparison.Ends(
+                List.of(), "", Optional.of(Collections.nCopies(Comparison.MAX_ORIGINS + 1, SELF))),
             new Comparison.Offer(
                 Collections.nCopies(Comparison.MAX_OFFERED + 1, new Announcement(ID, 3)), 0))) {
       var message = ComparisonCodec.encode(new Frame.History.Compared(1, answer));

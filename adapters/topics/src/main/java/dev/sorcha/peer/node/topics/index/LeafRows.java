@@ -215,6 +215,14 @@ public final class LeafRows {
             sequence));
   }
 
+  /** Whether any envelope of a member is stored. */
+  public boolean hasEntriesOf(PeerId origin) throws StoreException {
+    var signer = new OriginFilter(List.of(origin.hex()), false);
+    var selection = new MessageSelection(TopicFilter.ALL, false, signer);
+    return file.query(
+        on -> new SelectedRows(on, selection).first(Table.ENTRIES, 0, Long.MAX_VALUE) > 0);
+  }
+
   /** The first entries of a member's stream after a position. */
   public List<IndexEntry> ofStream(StreamKey stream, long after, int max) throws StoreException {
     return file.query(on -> rowsOf(on, stream).entries(after, Long.MAX_VALUE, max));

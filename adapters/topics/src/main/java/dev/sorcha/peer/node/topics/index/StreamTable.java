@@ -189,6 +189,12 @@ public final class StreamTable {
         .toList();
   }
 
+  /** The members that have streams, in the order of their IDs. */
+  public List<PeerId> members() throws StoreException {
+    String query = "SELECT origin FROM origins WHERE is_trusted = 1 ORDER BY origin";
+    return file.query(on -> on.rows(query)).stream().map(row -> new PeerId(row.text(0))).toList();
+  }
+
   /** Notes an envelope of a stranger, whose admission may still arrive. */
   public void noteStranger(VerifiedEnvelope envelope) throws StoreException {
     file.write(on ->

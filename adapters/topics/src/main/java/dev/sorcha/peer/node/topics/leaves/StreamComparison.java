@@ -1,5 +1,8 @@
 package dev.sorcha.peer.node.topics.leaves;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -17,18 +20,20 @@ import dev.sorcha.peer.node.topics.order.StreamKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gathers the facts about a leaf's own streams, and lets {@link RecoveryRule} decide. It runs on
- * the indexer's thread, and a hub reads at most one page of streams for a task.
+ * Gathers the facts about a leaf's streams, and lets {@link RecoveryRule} decide. It runs on the
+ * indexer's thread, and a hub reads at most one page of streams for a task.
  */
 public final class StreamComparison {
   private final TopicContext context;
   private final StreamTable streams;
   private final LeafReaders readers;
-  private final OwnOffers offers;
+  private final LeafOffers offers;
   private final long knownSince;
 
   /**
@@ -43,7 +48,7 @@ public final class StreamComparison {
     this.context = context;
     this.streams = streams;
     this.readers = readers;
-    this.offers = new OwnOffers(context, streams, rows, readers);
+    this.offers = new LeafOffers(context, streams, rows, readers);
     this.knownSince = knownSince;
   }
 
@@ -51,9 +56,13 @@ public final class StreamComparison {
       throws StoreException {
     Origin origin = context.origins().apply(leaf);
     return switch (task) {
-      case Comparison.Summarise(var afterTopic) -> summarise(origin.id(), afterTopic);
+      case Comparison.Summarise page when page.origin().isPresent() ->
+          summariseReceived(page, page.origin().get(), rights);
+      case Comparison.Summarise page -> summarise(origin.id(), page.afterTopic());
+      case Comparison.FindLacks find when find.origin().isPresent() ->
+          findReceivedLacks(find, context.origins().apply(find.origin().get()), rights);
       case Comparison.FindLacks find -> findLacks(find, origin, rights);
-      case Comparison.AskEnds question -> offers.ends(question);
+      case Comparison.AskEnds question -> offers.ends(question, rights);
       case Comparison.AskOffer question -> offers.offer(question);
     };
   }
@@ -66,20 +75,39 @@ public final class StreamComparison {
         ends.add(streams.read(key, stream -> RecoveryRule.endOf(key.topic(), stream)));
       }
     }
-    return new Comparison.AskEnds(afterTopic, RecoveryRule.digestOf(ends));
+    return new Comparison.AskEnds(Optional.empty(), afterTopic, RecoveryRule.digestOf(ends));
+  }
+
+  private Comparison.Result summariseReceived(
+      Comparison.Summarise task, PeerId origin, LeafRights rights) throws StoreException {
+    if (task.needsLoss() && !mayHaveLostOwn()) {
+      return new Comparison.NothingLost();
+    }
+    List<Comparison.End> ends = new ArrayList<>();
+    for (StreamKey key : ReceivedPage.of(streams, origin, task.afterTopic(), rights).streams()) {
+      if (!streams.read(key, RecoveryRule::hasGivenUp)) {
+        ends.addAll(streams.read(key, stream -> RecoveryRule.endsOf(key.topic(), stream)));
+      }
+    }
+    return new Comparison.AskEnds(task.origin(), task.afterTopic(), RecoveryRule.digestOf(ends));
+  }
+
+  /** A later key with a log that has pruned nothing yet may be that of a replacement machine. */
+  private boolean mayHaveLostOwn() {
+    return hasGap(Gap.Cause.RESTORED)
+        || hasGap(Gap.Cause.LOST)
+        || (context.origins().apply(context.signer().id()).generation() > 0
+            && context.store().firstSequence() <= 1);
+  }
+
+  private boolean hasGap(Gap.Cause cause) {
+    return context.store().gaps().all().stream().anyMatch(it -> it.gap().cause() == cause);
   }
 
   private Comparison.Lacks findLacks(Comparison.FindLacks task, Origin origin, LeafRights rights)
       throws StoreException {
-    Instant firstId = context.store().firstKnown().map(Delivery::receivedAt).orElse(Instant.EPOCH);
-    boolean hasForgottenIds = context.store().oldestRemembered().isPresent();
-    // The log of a hub that has returned to an empty backup begins long after its first start.
-    Instant rememberedSince =
-        task.firstStart()
-            .time()
-            .filter(it -> !hasForgottenIds && it.isBefore(firstId))
-            .orElse(firstId);
     List<Comparison.Lack> lacks = new ArrayList<>();
+    RecoveryRule.Memory ofLog = memoryOfLog(task);
     for (Comparison.Target target : task.targets()) {
       Comparison.End end = target.end();
       if (!rights.mayHavePublished(end.topic())) {
@@ -90,31 +118,87 @@ public final class StreamComparison {
       if (task.isFinal() && rights.mayPublish(end.topic())) {
         streams.confirmBeginning(key);
       }
-      long indexedSince = Math.max(knownSince, streams.forgottenUntil(key) + 1);
-      var memory =
-          new RecoveryRule.Memory(indexedSince, rememberedSince.toEpochMilli(), hasForgottenIds);
+      RecoveryRule.Memory memory = memoryOf(key, ofLog);
       Optional<Comparison.Lack> lack =
           streams.read(key, it -> RecoveryRule.lackOf(it, target, memory));
       lack.ifPresent(lacks::add);
-      boolean predatesIndex = end.time() < indexedSince && streams.read(key, OriginStream::isEmpty);
-      if (task.isFinal() && lack.isPresent() && !predatesIndex) {
-        var facts =
-            new TopicFacts.Unrecovered(origin.name(), end.topic(), rights.mayPublish(end.topic()));
-        readers
-            .unrecovered()
-            .add(
-                new UnrecoveredStreams.Shortfall(
-                    key,
-                    target,
-                    RecoveryRule.lastMessagesOf(lack.get()),
-                    facts,
-                    context.store().lastSequence(),
-                    context.nanos().getAsLong()));
+      if (task.isFinal() && lack.isPresent() && !predatesIndex(key, end, memory)) {
+        report(origin, target, lack.get(), rights.mayPublish(end.topic()));
       }
     }
+    return resultOf(origin, lacks);
+  }
+
+  /** Holes before a received end are not reported, because the leaf may have the same ones. */
+  private Comparison.Lacks findReceivedLacks(
+      Comparison.FindLacks task, Origin origin, LeafRights rights) throws StoreException {
+    Map<String, List<Comparison.Target>> byTopic =
+        task.targets().stream()
+            .filter(it -> rights.mayReceive(it.end().topic()))
+            .collect(groupingBy(it -> it.end().topic(), LinkedHashMap::new, toList()));
+    List<Comparison.Lack> lacks = new ArrayList<>();
+    RecoveryRule.Memory ofLog = memoryOfLog(task);
+    for (List<Comparison.Target> targets : byTopic.values()) {
+      StreamKey key = new StreamKey(origin.id(), targets.getFirst().end().topic(), true);
+      RecoveryRule.Memory memory = memoryOf(key, ofLog);
+      Optional<Comparison.Lack> lack =
+          streams.read(key, it -> RecoveryRule.lackOfReceived(it, targets, memory));
+      lack.ifPresent(lacks::add);
+      for (Comparison.Target target : targets) {
+        Comparison.End end = target.end();
+        if (task.isFinal()
+            && lack.filter(it -> it.end().equals(end)).isPresent()
+            && !streams.read(key, it -> RecoveryRule.hasDelivered(it, end))
+            && !predatesIndex(key, end, memory)) {
+          report(origin, target, lack.orElseThrow(), true);
+        }
+      }
+    }
+    return resultOf(origin, lacks);
+  }
+
+  private RecoveryRule.Memory memoryOfLog(Comparison.FindLacks task) throws StoreException {
+    Instant firstId = context.store().firstKnown().map(Delivery::receivedAt).orElse(Instant.EPOCH);
+    boolean hasForgottenIds = context.store().oldestRemembered().isPresent();
+    // The log of a hub that has returned to an empty backup begins long after its first start.
+    Instant rememberedSince =
+        task.firstStart()
+            .time()
+            .filter(it -> !hasForgottenIds && it.isBefore(firstId))
+            .orElse(firstId);
+    return new RecoveryRule.Memory(knownSince, rememberedSince.toEpochMilli(), hasForgottenIds);
+  }
+
+  private RecoveryRule.Memory memoryOf(StreamKey key, RecoveryRule.Memory ofLog)
+      throws StoreException {
+    return new RecoveryRule.Memory(
+        Math.max(ofLog.streamsSince(), streams.forgottenUntil(key) + 1),
+        ofLog.rememberedSince(),
+        ofLog.hasForgottenIds());
+  }
+
+  private boolean predatesIndex(StreamKey key, Comparison.End end, RecoveryRule.Memory memory)
+      throws StoreException {
+    return end.time() < memory.streamsSince() && streams.read(key, OriginStream::isEmpty);
+  }
+
+  private void report(
+      Origin origin, Comparison.Target target, Comparison.Lack lack, boolean isGranted) {
+    String topic = target.end().topic();
+    readers
+        .unrecovered()
+        .add(
+            new UnrecoveredStreams.Shortfall(
+                new StreamKey(origin.id(), topic, true),
+                target,
+                RecoveryRule.lastMessagesOf(lack),
+                new TopicFacts.Unrecovered(origin.name(), topic, isGranted),
+                context.store().lastSequence(),
+                context.nanos().getAsLong()));
+  }
+
+  private Comparison.Lacks resultOf(Origin origin, List<Comparison.Lack> lacks) {
     Duration indexAge = Duration.ofMillis(context.wallClock().millis() - knownSince);
-    boolean hasDamage =
-        context.store().gaps().all().stream().anyMatch(it -> it.gap().cause() == Gap.Cause.DAMAGED);
-    return new Comparison.Lacks(origin.id(), lacks, indexAge, hasDamage);
+    return new Comparison.Lacks(origin.id(), lacks, indexAge, hasGap(Gap.Cause.DAMAGED));
   }
 }

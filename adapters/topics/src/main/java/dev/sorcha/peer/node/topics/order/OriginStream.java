@@ -154,6 +154,26 @@ public final class OriginStream {
     return ranges;
   }
 
+  /** The last delivered message of each remembered epoch, ending with the head. */
+  List<Head> ends() {
+    List<Head> ends = new ArrayList<>();
+    epochs.forEach((id, epoch) ->
+        epoch.delivered(id).reversed().stream()
+            .filter(it -> it.first() <= it.last() && !isHead(id))
+            .findFirst()
+            .ifPresent(
+                it -> ends.add(new Head(id, it.last(), epoch.lastTime(), head.clockSetbacks()))));
+    if (!isEmpty()) {
+      ends.add(head);
+    }
+    return ends;
+  }
+
+  /** Whether an unknown epoch is certainly one that this index has never had. */
+  boolean remembersAllEpochs() {
+    return epochs.size() < MAX_EPOCHS;
+  }
+
   /** When the oldest remembered epoch that has a delivered message was last signed. */
   long endOfFirstEpoch() {
     return epochs.values().stream()

@@ -30,9 +30,27 @@ public final class RecoveryRule {
   private RecoveryRule() {}
 
   public static Comparison.End endOf(String topic, OriginStream stream) {
-    OriginStream.Head head = stream.head();
+    return endOf(topic, stream.head());
+  }
+
+  private static Comparison.End endOf(String topic, OriginStream.Head last) {
     return new Comparison.End(
-        topic, head.epoch(), head.number(), head.clockSetbacks(), head.time());
+        topic, last.epoch(), last.number(), last.clockSetbacks(), last.time());
+  }
+
+  /**
+   * The end of each epoch. A restored origin's next message gives every node the same head, and
+   * only the earlier epochs then show who has what it has lost.
+   */
+  public static List<Comparison.End> endsOf(String topic, OriginStream stream) {
+    return stream.ends().stream().map(last -> endOf(topic, last)).toList();
+  }
+
+  /** Whether this node has delivered the message at another node's end. */
+  public static boolean hasDelivered(OriginStream stream, Comparison.End end) {
+    return stream.settledAfterOffer().stream()
+        .anyMatch(it ->
+            it.epoch() == end.epoch() && it.first() <= end.number() && end.number() <= it.last());
   }
 
   /** The first eight bytes of the SHA-256 of a line for each end. */
@@ -51,6 +69,33 @@ public final class RecoveryRule {
   public static Optional<Comparison.Lack> lackOf(
       OriginStream stream, Comparison.Target target, Memory memory) {
     return lackOf(stream, stream.settled(), target, memory);
+  }
+
+  /**
+   * Compares a hub's stream with the {@linkplain #endsOf ends} of one that a leaf has received. One
+   * offer covers all epochs, so the first lack stands for all.
+   */
+  public static Optional<Comparison.Lack> lackOfReceived(
+      OriginStream stream, List<Comparison.Target> targets, Memory memory) {
+    if (stream.isEmpty()) {
+      return lackOf(stream, targets.getLast(), memory);
+    }
+    List<NumberRange> settled = stream.settledAfterOffer();
+    for (Comparison.Target target : targets) {
+      Comparison.End end = target.end();
+      // An origin that was restored to before its stream began follows none of its lost epochs.
+      if (stream.passedThrough(end.epoch()).isEmpty()
+          && stream.hasPassed(end.clockSetbacks(), end.time())
+          && stream.remembersAllEpochs()
+          && end.time() >= memory.streamsSince()) {
+        List<Comparison.Range> unwanted =
+            settled.stream()
+                .map(it -> new Comparison.Range(it.epoch(), it.first(), it.last()))
+                .toList();
+        return Optional.of(new Comparison.Lack(end, unwanted, true, memory.streamsSince()));
+      }
+    }
+    return targets.stream().flatMap(it -> lackOf(stream, settled, it, memory).stream()).findFirst();
   }
 
   private static Optional<Comparison.Lack> lackOf(

@@ -2,6 +2,8 @@ package dev.sorcha.peer.node.topics.leaves;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
@@ -12,9 +14,10 @@ import dev.sorcha.peer.node.topics.order.StreamKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** Answers a hub's questions about this leaf's own streams, on the indexer's thread. */
-final class OwnOffers {
+/** Answers a hub's questions about this leaf's streams, on the indexer's thread. */
+final class LeafOffers {
 
   /** The entries that one answer examines, which takes some tens of milliseconds. */
   private static final int MAX_EXAMINED = 8_192;
@@ -24,27 +27,58 @@ final class OwnOffers {
   private final LeafRows rows;
   private final LeafReaders readers;
 
-  OwnOffers(TopicContext context, StreamTable streams, LeafRows rows, LeafReaders readers) {
+  LeafOffers(TopicContext context, StreamTable streams, LeafRows rows, LeafReaders readers) {
     this.context = context;
     this.streams = streams;
     this.rows = rows;
     this.readers = readers;
   }
 
-  Comparison.Ends ends(Comparison.AskEnds question) throws StoreException {
+  Comparison.Ends ends(Comparison.AskEnds question, LeafRights rights) throws StoreException {
+    if (question.origin().isEmpty()) {
+      return ownEnds(question);
+    }
+    var page = ReceivedPage.of(streams, question.origin().get(), question.afterTopic(), rights);
+    List<Comparison.End> ends = new ArrayList<>();
+    for (StreamKey key : page.streams()) {
+      ends.addAll(streams.read(key, stream -> RecoveryRule.endsOf(key.topic(), stream)));
+    }
+    return new Comparison.Ends(unlessKnown(ends, question), page.nextAfter());
+  }
+
+  private Comparison.Ends ownEnds(Comparison.AskEnds question) throws StoreException {
     List<Comparison.End> ends = new ArrayList<>();
     for (StreamKey key :
         streams.ofMember(context.ownId(), question.afterTopic(), Comparison.MAX_STREAMS)) {
       ends.add(streams.read(key, stream -> RecoveryRule.endOf(key.topic(), stream)));
     }
-    return new Comparison.Ends(
-        RecoveryRule.digestOf(ends) == question.digest() ? List.of() : ends,
-        ends.size() < Comparison.MAX_STREAMS ? "" : ends.getLast().topic());
+    return ends.size() < Comparison.MAX_STREAMS
+        ? new Comparison.Ends(unlessKnown(ends, question), "", Optional.of(storedFullMembers()))
+        : new Comparison.Ends(unlessKnown(ends, question), ends.getLast().topic());
+  }
+
+  private static List<Comparison.End> unlessKnown(
+      List<Comparison.End> ends, Comparison.AskEnds question) {
+    return RecoveryRule.digestOf(ends) == question.digest() ? List.of() : ends;
+  }
+
+  private List<PeerId> storedFullMembers() throws StoreException {
+    List<PeerId> found = new ArrayList<>();
+    for (PeerId member : streams.members()) {
+      if (found.size() < Comparison.MAX_ORIGINS
+          && !member.equals(context.ownId())
+          && context.origins().apply(member).leaf().isEmpty()
+          && rows.hasEntriesOf(member)) {
+        found.add(member);
+      }
+    }
+    return found;
   }
 
   Comparison.Offer offer(Comparison.AskOffer question) throws StoreException {
     Comparison.Lack lack = question.lack();
-    StreamKey stream = new StreamKey(context.ownId(), lack.end().topic(), true);
+    StreamKey stream =
+        new StreamKey(question.origin().orElse(context.ownId()), lack.end().topic(), true);
     long after = question.after() == 0 ? startOf(stream, lack) : question.after();
     Instant now = context.wallClock().instant();
     long oldest =
