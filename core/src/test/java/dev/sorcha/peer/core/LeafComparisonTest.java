@@ -572,7 +572,8 @@ final class LeafComparisonTest {
                 .map(it -> new Comparison.Lack(it.end(), delivered, true, notBefore))
                 .toList(),
             Duration.ZERO,
-            /* hasDamage= */ true)
+            /* hasDamage= */ true,
+            List.of())
         : new Comparison.AskEnds(((Comparison.Summarise) task).origin(), "", 0);
   }
 

@@ -42,6 +42,7 @@ public record ListedLog(
           new Input.LogListed(reader, ask, Optional.of(new LogListing(this, now).page(ask)));
       case Effect.OfLeafIndex request -> request.refusal();
       case Effect.FindOrigins request -> request.refusal();
+      case Effect.FindEnds request -> request.refusal();
       case Effect.ListHints request -> request.refusal();
       case Effect.LoadLogBodies load ->
           new Input.LogBodiesLoaded(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes batches of retained messages into the node's own table, each under its MQTT topic. It
- * never replaces the table, because that would end a pause that only an operator may end.
+ * never replaces the table, because that would end a pause which protects newer values.
  *
  * <p>One thread uses it, and waits for the receipts of a batch before it adds to the next.
  */

@@ -123,11 +123,14 @@ public final class Comparison {
    * @param indexAge how far back the index knows what the hub has had; negative if the clock has
    *     been set back to before that
    * @param hasDamage whether the log has damaged records, which may be what the index lacks
+   * @param undelivered the ends of received streams that the hub lacks, even if it wants none
    */
-  public record Lacks(PeerId origin, List<Lack> lacks, Duration indexAge, boolean hasDamage)
+  public record Lacks(
+      PeerId origin, List<Lack> lacks, Duration indexAge, boolean hasDamage, List<End> undelivered)
       implements Result {
     public Lacks {
       lacks = List.copyOf(lacks);
+      undelivered = List.copyOf(undelivered);
     }
   }
 

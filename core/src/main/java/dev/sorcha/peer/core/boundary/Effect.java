@@ -196,6 +196,15 @@ public sealed interface Effect {
     }
   }
 
+  /** Asks the topic index where a member's stream ends. Ends in {@link Input.EndsFound}. */
+  record FindEnds(PeerId member, String topic) implements OfHistory {
+
+    /** The result if the index cannot answer. */
+    public Input.EndsFound refusal() {
+      return new Input.EndsFound(member, Optional.empty());
+    }
+  }
+
   /** Reads a page of this node's log for a peer. Ends in {@link Input.LogListed}. */
   record ListLog(PeerId reader, Frame.History.Ask ask) implements OfHistory {}
 

@@ -409,7 +409,33 @@ public sealed interface Frame {
       }
     }
 
-    /** A hub asks a leaf about the leaf's own streams. */
+    /**
+     * A restored member asks how far its own stream in a topic goes at the receiver, and at the
+     * members that the receiver can compare.
+     *
+     * @param members at most {@link Comparison#MAX_ORIGINS} keys
+     */
+    record AskWitnesses(long number, String topic, List<PeerId> members) implements History {
+      public AskWitnesses {
+        members = List.copyOf(members);
+      }
+    }
+
+    /**
+     * Answers the {@link AskWitnesses} with this number.
+     *
+     * @param ends those of the sender, which also count for each member
+     * @param members the sender and those that it has compared, each with at most one further end
+     */
+    record Witnesses(long number, List<Comparison.End> ends, List<Witness> members)
+        implements History {
+      public Witnesses {
+        ends = List.copyOf(ends);
+        members = List.copyOf(members);
+      }
+    }
+
+    /** A hub asks a leaf about the leaf's streams. */
     record Compare(long number, Comparison.Question question) implements History {}
 
     /** Answers the {@link Compare} with this number. */

@@ -673,6 +673,9 @@ public sealed interface Input {
   /** The result of {@link Effect.CompareStreams}; empty if the index is not ready. */
   record StreamsCompared(PeerId peer, Optional<Comparison.Result> result) implements OfHistory {}
 
+  /** The result of {@link Effect.FindEnds}; empty if the index may still get more. */
+  record EndsFound(PeerId member, Optional<List<Comparison.End>> ends) implements OfHistory {}
+
   /** A page of this node's log was read for a peer; empty if that has failed. */
   record LogListed(PeerId reader, Frame.History.Ask ask, Optional<HistoryPage> page)
       implements OfHistory {}
@@ -735,6 +738,14 @@ public sealed interface Input {
       implements Question {
     public InquiryAsked {
       marks = List.copyOf(marks);
+    }
+  }
+
+  /** This node asks how far its own stream in a topic goes at the members with these keys. */
+  record WitnessesAsked(String topic, List<PeerId> members, ReplyTo<Report.Witnessed> replyTo)
+      implements OfHistory {
+    public WitnessesAsked {
+      members = List.copyOf(members);
     }
   }
 

@@ -70,6 +70,13 @@ public sealed interface Report {
     }
   }
 
+  /** Replies to {@link Input.WitnessesAsked} with the members that were compared so far. */
+  record Witnessed(List<Witness> witnesses) implements Report {
+    public Witnessed {
+      witnesses = List.copyOf(witnesses);
+    }
+  }
+
   /**
    * Replies to {@link Input.InquiryAsked}.
    *

@@ -721,10 +721,10 @@ public enum FindingCode {
       // A first write is applied a moment before the node becomes its table's owner.
       Duration.ofSeconds(3),
       "A table of values is paused",
-      "After a restore, a new key or a lost values.db, this node's table may be out of date. The"
-          + " node refuses changes and sends no repeats, so new sites may get nothing. Readers keep"
-          + " their values.",
-      "check the values, then run 'sorcha-peer values replace TOPIC FILE'",
+      "After a restore, on a replaced machine or without its values.db, this node's table may be"
+          + " out of date. The node refuses changes and sends no repeats, so new sites may get"
+          + " nothing. Readers keep their values.",
+      "connect the members that the finding names, or run 'sorcha-peer values replace TOPIC FILE'",
       List.of()),
   VALUES_FAILING(
       "values.failing",

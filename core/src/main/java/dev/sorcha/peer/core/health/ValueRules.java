@@ -6,6 +6,8 @@ import java.util.List;
 /** The findings about tables of values. */
 final class ValueRules {
 
+  private static final int MAX_NAMED = 5;
+
   private ValueRules() {}
 
   static List<Finding> of(ValueFacts facts) {
@@ -14,7 +16,7 @@ final class ValueRules {
       found.add(new Finding(FindingCode.VALUES_FAILING, Text.plain(facts.problem())));
     }
     if (!facts.paused().isEmpty()) {
-      found.add(paused(facts));
+      found.add(paused(facts.paused()));
     }
     if (!facts.oversized().isEmpty()) {
       found.add(naming(FindingCode.VALUES_TOO_LARGE, "does not fit", facts.oversized()));
@@ -25,15 +27,42 @@ final class ValueRules {
     return found;
   }
 
-  private static Finding paused(ValueFacts facts) {
-    String topic = facts.paused().getFirst();
+  /** A table that needs the operator comes first. */
+  private static Finding paused(List<ValueFacts.Paused> tables) {
+    ValueFacts.Paused table =
+        tables.stream()
+            .filter(it -> it.uncompared().isEmpty())
+            .findFirst()
+            .orElse(tables.getFirst());
+    String cause = "the node does not publish its table " + table.topic();
+    String others = tables.size() == 1 ? "" : "; " + tables.size() + " tables are paused in all";
+    String replace = "run 'sorcha-peer values replace %s FILE'".formatted(table.topic());
+    if (!table.ahead().isEmpty()) {
+      return new Finding(
+          FindingCode.VALUES_PAUSED,
+          cause + " until it has the newer messages that are at " + names(table.ahead()) + others,
+          "wait while the node catches up. If those messages are pruned or too large, take the"
+              + " values from such a member, and "
+              + replace);
+    }
+    if (!table.uncompared().isEmpty()) {
+      return new Finding(
+          FindingCode.VALUES_PAUSED,
+          cause + " until it has been compared with " + names(table.uncompared()) + others,
+          "connect those members, upgrade any that run 0.5.0, or remove those that will not return."
+              + " To give up the changes that only they may have, "
+              + replace);
+    }
     return new Finding(
         FindingCode.VALUES_PAUSED,
-        "the node does not publish its table " + topic + others(facts.paused().size() - 1),
-        ("check the values, then run 'sorcha-peer values list %1$s --origin %2$s --output json |"
-                + " sorcha-peer values replace %1$s -'. If another node has a newer version, run"
-                + " the first command there")
-            .formatted(topic, facts.ownName()));
+        cause + ", and cannot tell whether it has the newest values" + others,
+        "put the right values into a file, and " + replace);
+  }
+
+  private static String names(List<String> members) {
+    int more = members.size() - MAX_NAMED;
+    return String.join(", ", members.stream().limit(MAX_NAMED).toList())
+        + (more > 0 ? " and " + Text.count(more, "other member") : "");
   }
 
   private static Finding naming(FindingCode code, String what, List<ValueFacts.Problem> tables) {

@@ -68,6 +68,8 @@ public final class LeafFrames {
       case Frame.Stored _, Frame.Declined _ -> Sender.HUB;
       case Frame.History.Compare _ -> Sender.HUB;
       case Frame.History.Compared _ -> Sender.LEAF;
+      case Frame.History.AskWitnesses _ -> Sender.LEAF;
+      case Frame.History.Witnesses _ -> Sender.HUB;
       case Frame.Get _, Frame.Body _, Frame.NotFound _ -> Sender.BOTH;
 
       // A leaf reads its topics, as LeafReads permits. Nobody reads the log of a leaf.

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.history.Ages;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * One comparison of a hub with a leaf's streams of one origin, page by page.
@@ -79,6 +81,10 @@ final class LeafComparison {
   private OptionalInstant unchangedSince = OptionalInstant.NONE;
   private OptionalInstant indexedSince = OptionalInstant.NONE;
   private boolean hasReadLogs;
+
+  /** For each topic, the newest end that the hub still lacked when its page ended. */
+  private final Map<String, Comparison.End> undelivered = new LinkedHashMap<>();
+
   private final ArrayDeque<NextOffer> unasked = new ArrayDeque<>();
 
   /** The envelopes of the last offer that are neither stored nor known to be unobtainable. */
@@ -114,6 +120,13 @@ final class LeafComparison {
   /** See {@link Comparison.Ends#origins}. */
   Optional<List<PeerId>> receivedOrigins() {
     return receivedOrigins;
+  }
+
+  /** What the leaf has in a topic beyond the hub; empty until that is known. */
+  Optional<Witness> witnessFor(String topic) {
+    return step == Step.DONE && undelivered.size() < Comparison.MAX_ENDS
+        ? Optional.of(new Witness(leaf, Stream.ofNullable(undelivered.get(topic)).toList()))
+        : Optional.empty();
   }
 
   boolean awaits(TxId id) {
@@ -214,6 +227,12 @@ final class LeafComparison {
   }
 
   private void endPage() {
+    for (Comparison.End end : lacks.map(Comparison.Lacks::undelivered).orElse(List.of())) {
+      if (undelivered.size() < Comparison.MAX_ENDS) {
+        undelivered.merge(
+            end.topic(), end, (one, other) -> one.time() > other.time() ? one : other);
+      }
+    }
     lacks = Optional.empty();
     hasReadLogs = false;
     step = nextPageAfter.isEmpty() ? Step.DONE : Step.SUMMARISE;

@@ -6,6 +6,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
@@ -27,7 +28,8 @@ import java.util.function.Consumer;
  * another hub.
  *
  * <p>The leaf's own streams come first. It then names the full members whose messages it has, and
- * the hub compares the streams of each as soon as it has no link to that member.
+ * the hub compares the streams of each as soon as it has no link to that member. It also compares
+ * those of a restored member that asks for {@linkplain #witness witnesses}.
  *
  * <p>Invariants: no leaf waits for another one's answer. Each has at most one task at the index,
  * however often it links again.
@@ -95,6 +97,13 @@ public final class LeafComparisons {
     /** The origins that the leaf has last named, and that were not compared since. */
     final LinkedHashSet<PeerId> uncompared = new LinkedHashSet<>();
 
+    boolean offersReceived;
+
+    /**
+     * This hub or linked members that want a witness, each with its comparison once it has begun.
+     */
+    final LinkedHashMap<PeerId, Optional<LeafComparison>> requested = new LinkedHashMap<>();
+
     /** The latest signed time of an envelope that has waited behind a hole. */
     long askedThrough = Long.MIN_VALUE;
 
@@ -130,6 +139,22 @@ public final class LeafComparisons {
 
   public void onPeerDown(PeerId peer) {
     leaves.remove(peer);
+  }
+
+  /** A member may return from another restore, about which earlier comparisons say nothing. */
+  public void forgetWitnessesOf(PeerId origin) {
+    leaves.values().forEach(leaf -> leaf.requested.remove(origin));
+  }
+
+  /**
+   * Returns what a linked leaf has of an origin's stream beyond this hub. The first call requests
+   * the comparison, and the result is empty until that has ended.
+   */
+  public Optional<Witness> witness(PeerId key, PeerId origin, String topic) {
+    return Optional.ofNullable(leaves.get(key))
+        .filter(leaf -> leaf.offersReceived && hub.rightsOf(key).mayReceive(topic))
+        .flatMap(leaf -> leaf.requested.computeIfAbsent(origin, _ -> Optional.empty()))
+        .flatMap(comparison -> comparison.witnessFor(topic));
   }
 
   public void onSaveFailed() {
@@ -196,6 +221,14 @@ public final class LeafComparisons {
     if (leaf.ofReceived.until.isAfter(now)) {
       return Optional.empty();
     }
+    for (var request : leaf.requested.entrySet()) {
+      if (request.getValue().filter(it -> it.step() != LeafComparison.Step.FAILED).isEmpty()) {
+        var origin = Optional.of(request.getKey());
+        var begun = Optional.of(new LeafComparison(key, origin, false, hub, () -> ++questions));
+        leaf.requested.putLast(origin.get(), begun);
+        return begun;
+      }
+    }
     Optional<PeerId> origin =
         leaf.uncompared.stream().filter(hub::isUnlinkedFullMember).findFirst();
     return origin.map(
@@ -226,6 +259,7 @@ public final class LeafComparisons {
       leaf.isDue = true;
     } else {
       leaf.comparedThrough = leaf.comparingThrough;
+      leaf.offersReceived = ended.receivedOrigins().isPresent();
       leaf.uncompared.clear();
       ended.receivedOrigins().ifPresent(leaf.uncompared::addAll);
     }
@@ -235,7 +269,9 @@ public final class LeafComparisons {
   private static void onReceivedEnded(Leaf leaf, PeerId origin, boolean hasFailed, Instant now) {
     if (hasFailed) {
       leaf.ofReceived.begin(true, now);
-      leaf.uncompared.addLast(origin);
+      if (leaf.uncompared.contains(origin)) {
+        leaf.uncompared.addLast(origin);
+      }
     } else {
       leaf.ofReceived.length = MIN_PAUSE;
       leaf.uncompared.remove(origin);

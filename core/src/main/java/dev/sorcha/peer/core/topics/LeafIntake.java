@@ -78,7 +78,10 @@ public final class LeafIntake {
     if (!isOwn && requested.filter(it -> it.keys().contains(envelope.key())).isEmpty()) {
       return declined(DeclineReason.NOT_OWN_ENVELOPE);
     }
-    if (!(isOwn ? rights.mayPublish(envelope.topic()) : rights.mayReceive(envelope.topic()))) {
+    Optional<LeafRights> ofSigner =
+        isOwn ? Optional.of(rights) : requested.flatMap(Roster.Member::leaf);
+    if (ofSigner.filter(it -> !it.mayPublish(envelope.topic())).isPresent()
+        || !(isOwn || rights.mayReceive(envelope.topic()))) {
       return declined(DeclineReason.TOPIC_NOT_GRANTED);
     }
     return envelope.isSigned().getAsBoolean() ? Optional.empty() : offence(Offence.MALFORMED);

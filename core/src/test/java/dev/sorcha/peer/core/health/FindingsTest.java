@@ -323,26 +323,23 @@ final class FindingsTest {
               world -> world.retryKeyShare = 0.8),
           on(
               FindingCode.VALUES_PAUSED,
-              "its table all.prices; the same holds for 1 other table",
-              world -> world.values = pausing("all.prices", "all.taxes")),
+              "its table all.prices until it has been compared with shop",
+              world ->
+                  world.values =
+                      pausing(new ValueFacts.Paused("all.prices", List.of("shop"), List.of()))),
           on(
               FindingCode.VALUES_FAILING,
               "disk I/O error",
               world ->
-                  world.values =
-                      new ValueFacts("office", List.of(), List.of(), List.of(), "disk I/O error")),
+                  world.values = new ValueFacts(List.of(), List.of(), List.of(), "disk I/O error")),
           on(
               FindingCode.VALUES_TOO_LARGE,
               "the table all.prices of office does not fit (a limit)",
-              world ->
-                  world.values =
-                      new ValueFacts("shop", List.of(), pricesAtALimit(), List.of(), "")),
+              world -> world.values = new ValueFacts(List.of(), pricesAtALimit(), List.of(), "")),
           on(
               FindingCode.VALUES_UNREPEATED,
               "the table all.prices of office was not repeated (a limit)",
-              world ->
-                  world.values =
-                      new ValueFacts("office", List.of(), List.of(), pricesAtALimit(), "")),
+              world -> world.values = new ValueFacts(List.of(), List.of(), pricesAtALimit(), "")),
           on(FindingCode.STREAMS_NEARLY_FULL, "take 75%", world -> world.streamShare = 0.75),
           on(
               FindingCode.LEAF_FILLS_RETENTION,
@@ -855,15 +852,21 @@ final class FindingsTest {
   }
 
   @Test
-  void pausedTableNamesTheCommandThatResumesIt() {
-    assertThat(ValueRules.of(pausing("all.prices")).getFirst().remedy())
-        .contains(
-            "'sorcha-peer values list all.prices --origin office --output json | sorcha-peer values"
-                + " replace all.prices -'");
+  void pausedTableNamesWhatItWaitsFor() {
+    var absent = new ValueFacts.Paused("all.prices", List.of("shop-1", "shop-2"), List.of());
+    var behind = new ValueFacts.Paused("all.prices", List.of("shop-1"), List.of("shop-2"));
+    var replaced = new ValueFacts.Paused("all.taxes", List.of(), List.of());
+
+    assertThat(ValueRules.of(pausing(absent)).getFirst().cause())
+        .endsWith("until it has been compared with shop-1, shop-2");
+    assertThat(ValueRules.of(pausing(behind)).getFirst().cause())
+        .endsWith("the newer messages that are at shop-2");
+    assertThat(ValueRules.of(pausing(absent, replaced)).getFirst().remedy())
+        .endsWith("'sorcha-peer values replace all.taxes FILE'");
   }
 
-  private static ValueFacts pausing(String... topics) {
-    return new ValueFacts("office", List.of(topics), List.of(), List.of(), "");
+  private static ValueFacts pausing(ValueFacts.Paused... tables) {
+    return new ValueFacts(List.of(tables), List.of(), List.of(), "");
   }
 
   private static List<ValueFacts.Problem> pricesAtALimit() {

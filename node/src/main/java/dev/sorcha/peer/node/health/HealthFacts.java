@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -136,8 +138,7 @@ final class HealthFacts {
     Values.Facts facts = values.facts();
     Origin own = node.topics().originOf(values.ownId());
     return new ValueFacts(
-        own.name().isEmpty() ? own.id().hex() : own.name(),
-        facts.paused(),
+        facts.paused().stream().map(topic -> pausedOf(topic, facts)).toList(),
         facts.oversized().entrySet().stream()
             .map(it ->
                 new ValueFacts.Problem(
@@ -149,6 +150,19 @@ final class HealthFacts {
             .map(it -> new ValueFacts.Problem(it.getKey(), own.label(), it.getValue()))
             .toList(),
         facts.problem());
+  }
+
+  private ValueFacts.Paused pausedOf(String topic, Values.Facts facts) {
+    var awaited = facts.awaited().getOrDefault(topic, new Values.Awaited(List.of(), List.of()));
+    Map<Boolean, List<String>> names =
+        awaited.members().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    awaited.ahead()::contains,
+                    Collectors.mapping(
+                        it -> node.topics().originOf(it).label(), Collectors.toList())));
+    return new ValueFacts.Paused(
+        topic, names.getOrDefault(false, List.of()), names.getOrDefault(true, List.of()));
   }
 
   private NetworkOverview overview(NodeStatus status, Optional<MembershipFacts> membership) {

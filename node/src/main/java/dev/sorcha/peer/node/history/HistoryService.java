@@ -67,6 +67,7 @@ public final class HistoryService {
       case Effect.OfLeafIndex request -> leaves.handle(request);
       case Effect.ListHints request -> leaves.listHints(request);
       case Effect.FindOrigins request -> leaves.findOrigins(request);
+      case Effect.FindEnds request -> leaves.findEnds(request);
       case Effect.SaveCatchUp request -> {
         leaves.setCursors(request.state().leaves());
         store.holdAfter(request.state().heldAfter());

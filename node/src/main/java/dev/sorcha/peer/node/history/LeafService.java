@@ -95,6 +95,14 @@ public final class LeafService {
             .thenAccept(sink);
   }
 
+  void findEnds(Effect.FindEnds request) {
+    var _ =
+        topics
+            .map(it -> it.findEnds(request))
+            .orElseGet(() -> CompletableFuture.completedFuture(request.refusal()))
+            .thenAccept(sink);
+  }
+
   void handle(Effect.OfLeafIndex request) {
     var _ =
         topicsFor(!(request instanceof Effect.CompareStreams))

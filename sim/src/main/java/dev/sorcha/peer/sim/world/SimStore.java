@@ -237,6 +237,7 @@ final class SimStore {
                       reader, ask, Optional.of(new LogListing(log, agenda.now()).page(ask)));
               case Effect.OfLeafIndex request -> request.refusal();
               case Effect.FindOrigins request -> request.refusal();
+              case Effect.FindEnds request -> request.refusal();
               case Effect.ListHints request -> request.refusal();
               case Effect.LoadLogBodies request -> loadFor(request);
               case Effect.FindMissing(var peer, var requester, var ids) ->

@@ -131,6 +131,10 @@ public final class WireSize {
           case Frame.History.Compared(_, Comparison.OtherHubGone _) -> 2;
           case Frame.History.Compared(_, Comparison.Offer offer) ->
               2 * NUMBER + LISTS + ENTRY * offer.envelopes().size();
+          case Frame.History.AskWitnesses(_, var topic, var members) ->
+              NUMBER + topic.length() + ID * members.size();
+          case Frame.History.Witnesses(_, var ends, var members) ->
+              NUMBER + ends.stream().mapToInt(WireSize::end).sum() + ID * members.size();
           case Frame.History.Refused _, Frame.History.More _ -> 0;
           case Frame.Large.AskContents ask -> ID;
           case Frame.Large.Contents(var id, var manifest) -> ID * (1 + manifest.digests().size());

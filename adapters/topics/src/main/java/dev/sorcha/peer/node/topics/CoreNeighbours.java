@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.topics;
 
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
@@ -118,6 +119,32 @@ public final class CoreNeighbours implements Neighbours {
       }
     }
     return checked;
+  }
+
+  @Override
+  public Optional<List<PeerId>> receiversOf(String topic) {
+    // A list without this node has yet to arrive, and would seem to name nobody.
+    return roster
+        .get()
+        .filter(known -> known.member(self).isPresent())
+        .map(known ->
+            known.members().stream()
+                .filter(it -> !it.isRemoved() && !it.keys().contains(self))
+                .filter(it -> it.leaf().map(rights -> rights.mayReceive(topic)).orElse(true))
+                .map(Roster.Member::id)
+                .toList());
+  }
+
+  @Override
+  public CompletableFuture<List<Witness>> witnesses(String topic, List<PeerId> members) {
+    List<PeerId> keys =
+        roster.get().stream()
+            .flatMap(known -> members.stream().flatMap(id -> known.member(id).stream()))
+            .map(Roster.Member::key)
+            .toList();
+    CompletableFuture<Report.Witnessed> asked =
+        mailbox.askInternally(replyTo -> new Input.WitnessesAsked(topic, keys, replyTo));
+    return asked.thenApply(Report.Witnessed::witnesses);
   }
 
   private boolean hasNoOtherLog(Roster members) {

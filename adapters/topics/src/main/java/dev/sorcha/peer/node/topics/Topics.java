@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.topics;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
@@ -36,6 +37,7 @@ import dev.sorcha.peer.node.topics.indexing.PositionLease;
 import dev.sorcha.peer.node.topics.indexing.TopicStatus;
 import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.topics.order.StreamKey;
 import dev.sorcha.peer.node.topics.ordering.WaitingStream;
 import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
 import dev.sorcha.peer.node.topics.publishing.PublishResult;
@@ -47,6 +49,7 @@ import dev.sorcha.peer.node.worker.WorkerRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -219,6 +222,46 @@ public final class Topics implements AutoCloseable {
     return indexer
         .request(run -> run.leaves.originsOf(request.ids()))
         .exceptionally(_ -> request.refusal());
+  }
+
+  /** Answers once the index has all that the log has now. Does not block, and never fails. */
+  public CompletableFuture<Input.EndsFound> findEnds(Effect.FindEnds request) {
+    long stored = context.store().lastSequence();
+    PeerId member = request.member();
+    return indexer
+        .request(run ->
+            run.hasCaughtUp() && (scanner.cursor() >= stored || scanner.hasNothingUnread(stored))
+                ? new Input.EndsFound(
+                    member, run.order.endsOf(originOf(member).id(), request.topic()))
+                : request.refusal())
+        .exceptionally(_ -> request.refusal());
+  }
+
+  /**
+   * Compares this node's own stream in a topic with those of some members. One call may be open at
+   * a time. It does not block, and never fails.
+   *
+   * @param obsoleteBefore messages that were signed before this time do not matter
+   * @return for each member that could be compared, whether this node has all that it has
+   */
+  public CompletableFuture<Map<PeerId, Boolean>> compareOwn(
+      String topic, List<PeerId> members, long obsoleteBefore) {
+    StreamKey own = new StreamKey(context.ownId(), topic, true);
+    return context
+        .neighbours()
+        .witnesses(topic, members)
+        .thenCompose(witnesses ->
+            indexer.request(run -> {
+              Map<PeerId, Boolean> results = new LinkedHashMap<>();
+              for (Witness witness : witnesses) {
+                results.merge(
+                    originOf(witness.key()).id(),
+                    run.order.hasReached(own, witness.ends(), obsoleteBefore),
+                    Boolean::logicalAnd);
+              }
+              return results;
+            }))
+        .exceptionally(_ -> Map.of());
   }
 
   /**

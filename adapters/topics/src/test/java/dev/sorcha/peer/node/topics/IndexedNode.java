@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
@@ -142,6 +143,16 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   @Override
   public Neighbourhood now() {
     return around;
+  }
+
+  @Override
+  public Optional<List<PeerId>> receiversOf(String topic) {
+    return Optional.empty();
+  }
+
+  @Override
+  public CompletableFuture<List<Witness>> witnesses(String topic, List<PeerId> members) {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   @Override

@@ -11,7 +11,7 @@ import dev.sorcha.peer.core.model.PeerId;
  * @param isComplete whether the values are exactly those that the origin had at this version
  * @param confirmedAt the signed time of the last accepted message, in Unix milliseconds
  * @param snapshotAt the same for the last stored snapshot of that signer, or 0
- * @param isClaimed whether this node has run {@code replace} since its last restore
+ * @param isClaimed whether this node has replaced or resumed it since its last restore
  */
 public record Table(
     TableId id,

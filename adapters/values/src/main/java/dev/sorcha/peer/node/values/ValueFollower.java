@@ -207,6 +207,15 @@ final class ValueFollower {
         : ValueRule.usageExcess(rows.usage(table.id().origin()), growth);
   }
 
+  /** Makes this node the owner of one of its tables. */
+  void claim(Table table) throws StoreException {
+    file.change(rows -> {
+      rows.claim(table);
+      return true;
+    });
+    status.onOwnTableChanged();
+  }
+
   Table table(TableId id) throws StoreException {
     return file.query(rows -> rows.table(id)).orElseGet(() -> Table.unknown(id));
   }

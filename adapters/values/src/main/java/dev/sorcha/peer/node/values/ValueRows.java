@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.sqlite.SQLiteErrorCode;
@@ -62,6 +63,14 @@ final class ValueRows {
                 history INTEGER NOT NULL,
                 row_checksum INTEGER NOT NULL
               ) STRICT;
+              """,
+              """
+              -- The members that have nothing newer than this node's paused table in a topic.
+              CREATE TABLE compared (
+                topic TEXT NOT NULL,
+                member TEXT NOT NULL,
+                PRIMARY KEY (topic, member)
+              ) STRICT, WITHOUT ROWID;
               """));
 
   /** A scan holds so many rows, or rows of so many bytes and one more. */
@@ -189,6 +198,24 @@ final class ValueRows {
     for (Table table : select("is_claimed")) {
       save(table.withClaim(false));
     }
+    Sql.update(on, "DELETE FROM compared");
+  }
+
+  /** Makes this node the owner of one of its tables. */
+  void claim(Table table) throws SQLException {
+    save(table.withClaim(true));
+    Sql.update(on, "DELETE FROM compared WHERE topic = ?", table.id().topic());
+  }
+
+  /** The members among these that a paused table has yet to be compared with. */
+  List<PeerId> uncompared(String topic, List<PeerId> members) throws SQLException {
+    String query = "SELECT member FROM compared WHERE topic = ?";
+    Set<String> compared = Set.copyOf(Sql.list(on, query, row -> row.getString(1), topic));
+    return members.stream().filter(it -> !compared.contains(it.hex())).toList();
+  }
+
+  void addCompared(String topic, PeerId member) throws SQLException {
+    Sql.update(on, "REPLACE INTO compared VALUES (?, ?)", topic, member.hex());
   }
 
   ValueRule.Usage usage(PeerId origin) throws SQLException {

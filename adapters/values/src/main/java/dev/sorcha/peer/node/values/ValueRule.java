@@ -38,7 +38,7 @@ public final class ValueRule {
   public enum Role {
     /** It publishes changes and repeats. */
     OWNER,
-    /** The table is its own, but it publishes nothing until an operator runs {@code replace}. */
+    /** The table is its own, but it publishes nothing, because it may have lost changes. */
     PAUSED,
     READER;
 
@@ -141,6 +141,19 @@ public final class ValueRule {
     return table.isClaimed() && table.isComplete() && table.signer().equals(ownKey)
         ? Role.OWNER
         : Role.PAUSED;
+  }
+
+  /** Whether an own table resumes once no member has newer messages of it. */
+  static boolean mayResume(Table table, PeerId ownKey) {
+    return !table.isClaimed() && table.isComplete() && table.signer().equals(ownKey);
+  }
+
+  /**
+   * Whether this node was a table's owner until it changed its key. It has then forgotten nothing,
+   * unlike a machine that has replaced the owner, and that has no claim.
+   */
+  static boolean isOfFormerKey(Table table, PeerId ownKey, int generation) {
+    return table.isClaimed() && table.isComplete() && compare(ownKey, generation, table) > 0;
   }
 
   /** A clock that was set back must not stop the repeats, so the distance counts both ways. */

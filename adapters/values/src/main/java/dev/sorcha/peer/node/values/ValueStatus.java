@@ -1,10 +1,12 @@
 package dev.sorcha.peer.node.values;
 
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +26,7 @@ final class ValueStatus {
   private final Map<TableId, String> oversized = new LinkedHashMap<>();
 
   private final Map<String, String> unrepeated = new LinkedHashMap<>();
+  private final Map<String, Values.Awaited> awaited = new LinkedHashMap<>();
   private boolean hasChanged;
   private boolean hasOwnChanged = true;
   private String problem = "";
@@ -50,6 +53,19 @@ final class ValueStatus {
         && unrepeated.size() < MAX_NAMED) {
       unrepeated.put(topic, detail);
     }
+  }
+
+  /**
+   * @param ahead those that have messages which this node lacks; empty if that is not news
+   */
+  void onAwaiting(String topic, List<PeerId> members, Optional<List<PeerId>> ahead) {
+    Values.Awaited before = awaited.get(topic);
+    List<PeerId> known = before == null ? List.of() : before.ahead();
+    awaited.put(topic, new Values.Awaited(members, ahead.orElse(known)));
+  }
+
+  void onAwaitingNobody(String topic) {
+    awaited.remove(topic);
   }
 
   void onPublished(String topic) {
@@ -81,9 +97,11 @@ final class ValueStatus {
   /** Shows other threads the result of a turn. */
   void publish(Optional<List<String>> paused) {
     hasOwnChanged &= paused.isEmpty();
+    paused.map(Set::copyOf).ifPresent(awaited.keySet()::retainAll);
     facts =
         new Values.Facts(
             paused.orElse(facts.paused()),
+            new LinkedHashMap<>(awaited),
             new LinkedHashMap<>(oversized),
             new LinkedHashMap<>(unrepeated),
             problem);

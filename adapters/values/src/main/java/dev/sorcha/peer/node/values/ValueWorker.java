@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives the follower and the writer their turns, and begins again after an error. */
+/** Gives the follower, the resumer and the writer their turns, and begins again after an error. */
 final class ValueWorker implements Worker {
 
   private static final Logger log = LoggerFactory.getLogger(ValueWorker.class);
@@ -31,6 +31,7 @@ final class ValueWorker implements Worker {
   private final MessageSource source;
   private final ValueFile file;
   private final ValueWriter writer;
+  private final ValueResumer resumer;
   private final ValueStatus status;
   private volatile CompletableFuture<Void> started = new CompletableFuture<>();
   private @Nullable ValueFollower follower;
@@ -44,6 +45,7 @@ final class ValueWorker implements Worker {
       MessageSource source,
       ValueFile file,
       ValueWriter writer,
+      ValueResumer resumer,
       ValueStatus status) {
     this.topics = topics;
     this.context = topics.context();
@@ -51,6 +53,7 @@ final class ValueWorker implements Worker {
     this.source = source;
     this.file = file;
     this.writer = writer;
+    this.resumer = resumer;
     this.status = status;
     this.retryAt = context.nanos().getAsLong();
   }
@@ -96,10 +99,13 @@ final class ValueWorker implements Worker {
   private long work(ValueFollower current) throws StoreException {
     // In this order, the follower's end covers all that the log had at the start.
     boolean isIndexed = topics.caughtUp().isDone();
+    boolean hasResults = resumer.hasResults();
     boolean isAtEnd = current.advance();
     long pause = isAtEnd ? Long.MAX_VALUE : 0;
     if (isAtEnd && isIndexed) {
-      pause = writer.work(current);
+      List<String> paused = status.hasOwnChanged() ? paused() : status.facts().paused();
+      pause = resumer.work(current, paused, hasResults);
+      pause = Math.min(pause, writer.work(current, paused));
     }
     if (isAtEnd && status.isFailing()) {
       // Only a commit shows that the failure is over.

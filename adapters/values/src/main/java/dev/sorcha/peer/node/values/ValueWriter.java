@@ -106,7 +106,11 @@ final class ValueWriter {
   /** The tables that the last check has found due for a repeat. */
   private final Queue<TableId> due = new ArrayDeque<>();
 
+  /** The paused tables that the last check has yet to examine for a change of key. */
+  private final Queue<String> unexamined = new ArrayDeque<>();
+
   private long checkAt;
+  private long examineAt;
   private volatile boolean isStopped;
 
   ValueWriter(
@@ -124,6 +128,7 @@ final class ValueWriter {
     this.status = status;
     this.wake = wake;
     this.checkAt = context.nanos().getAsLong();
+    this.examineAt = checkAt;
   }
 
   CompletableFuture<Write.Result> add(Write write) {
@@ -141,10 +146,12 @@ final class ValueWriter {
   }
 
   /** Takes one turn, and returns the nanoseconds until the next one is due. */
-  long work(ValueFollower follower) throws StoreException {
+  long work(ValueFollower follower, List<String> paused) throws StoreException {
     for (String topic : List.copyOf(flights.keySet())) {
       settle(follower, topic);
     }
+    long now = context.nanos().getAsLong();
+    signWithNewKey(follower, paused, now);
     Set<String> waiting = new HashSet<>();
     for (Request request : List.copyOf(requests)) {
       String topic = request.write.topic();
@@ -155,18 +162,50 @@ final class ValueWriter {
         requests.remove(request);
       }
     }
-    long now = context.nanos().getAsLong();
     Optional<Duration> repeat = repeatInterval.get();
     if (repeat.isPresent()) {
       startRepeats(follower, repeat.get(), now);
     }
     long pause = repeat.isPresent() && due.isEmpty() ? checkAt - now : Long.MAX_VALUE;
+    pause = paused.isEmpty() || !unexamined.isEmpty() ? pause : Math.min(pause, examineAt - now);
     return Math.max(0, flights.isEmpty() ? pause : Math.min(pause, RETRY_INTERVAL.toNanos()));
   }
 
+  /** A new key starts a table afresh, so readers need a snapshot before any change. */
+  private void signWithNewKey(ValueFollower follower, List<String> paused, long now)
+      throws StoreException {
+    if (unexamined.isEmpty() && !paused.isEmpty() && now - examineAt >= 0) {
+      examineAt = now + REPEAT_CHECK_INTERVAL.toNanos();
+      unexamined.addAll(paused);
+    }
+    PeerId key = context.signer().id();
+    while (!unexamined.isEmpty() && hasRoom()) {
+      String topic = unexamined.remove();
+      Table table = follower.rankedFor(key, follower.table(new TableId(topic, context.ownId())));
+      if (mayStart(topic)
+          && ValueRule.isOfFormerKey(table, key, context.origins().apply(key).generation())) {
+        ByteString snapshot = file.query(rows -> rows.snapshot(table));
+        file.requireNothingUndone();
+        long millis = context.wallClock().millis();
+        long version = ValueRule.nextVersion(table, true, 0, millis);
+        var counts = new Write.Counts(0, 0, 0, table.totals().keys());
+        launch(
+            topic,
+            new Flight(
+                batchOf(APPLICATION, snapshot, new MessageMarks(0, version, 0)),
+                Optional.of(new Write.Done(version, counts, true)),
+                new CompletableFuture<>(),
+                millis));
+      }
+    }
+  }
+
   private boolean mayStart(String topic) {
-    return !flights.containsKey(topic)
-        && flights.values().stream().mapToLong(it -> it.batch.sizeBytes()).sum() < MAX_FLYING_BYTES;
+    return !flights.containsKey(topic) && hasRoom();
+  }
+
+  private boolean hasRoom() {
+    return flights.values().stream().mapToLong(it -> it.batch.sizeBytes()).sum() < MAX_FLYING_BYTES;
   }
 
   /** Returns the result of a write that publishes nothing. */
@@ -341,12 +380,7 @@ final class ValueWriter {
           new TableMessage(id, key, generation, false, content.marks(), flight.time, payload));
     }
     if (flight.done.isPresent() && content.marks().tableBase() == 0) {
-      Table table = follower.table(id);
-      file.change(rows -> {
-        rows.save(table.withClaim(true));
-        return true;
-      });
-      status.onOwnTableChanged();
+      follower.claim(follower.table(id));
     }
     follower.commit();
   }

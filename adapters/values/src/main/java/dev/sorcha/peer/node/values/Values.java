@@ -34,19 +34,28 @@ public final class Values implements AutoCloseable {
   public record Content(Table table, ByteString json) {}
 
   /**
+   * The IDs of the members for which a paused table waits.
+   *
+   * @param ahead those of them that are known to have messages which this node lacks
+   */
+  public record Awaited(List<PeerId> members, List<PeerId> ahead) {}
+
+  /**
    * What health checks need to know.
    *
-   * @param paused the topics of this node's tables that wait for {@code replace}
+   * @param paused the topics of this node's paused tables
+   * @param awaited those of them that can resume without {@code replace}
    * @param oversized some tables that have met a limit, with its description
    * @param unrepeated some topics whose repeat was refused, with the reason
    * @param problem why the tables do not follow the messages; empty if they do
    */
   public record Facts(
       List<String> paused,
+      Map<String, Awaited> awaited,
       Map<TableId, String> oversized,
       Map<String, String> unrepeated,
       String problem) {
-    public static final Facts NONE = new Facts(List.of(), Map.of(), Map.of(), "");
+    public static final Facts NONE = new Facts(List.of(), Map.of(), Map.of(), Map.of(), "");
   }
 
   private final Topics topics;
@@ -72,7 +81,8 @@ public final class Values implements AutoCloseable {
     this.patterns = patterns;
     this.file = new ValueFile(context.dataDir(), turns::wake);
     this.writer = new ValueWriter(topics, patterns, repeat, file, status, turns::wake);
-    this.worker = new ValueWorker(topics, patterns, source, file, writer, status);
+    var resumer = new ValueResumer(topics, file, status, turns::wake);
+    this.worker = new ValueWorker(topics, patterns, source, file, writer, resumer, status);
   }
 
   /** Starts the worker, which waits for the disk. */

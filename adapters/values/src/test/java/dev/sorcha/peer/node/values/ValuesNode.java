@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.values;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
@@ -67,6 +68,10 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   /** How the core answers submissions, if it does not accept them. */
   Optional<Report.Refusal> refusal = Optional.empty();
 
+  /** Empty as in an open network. */
+  Optional<List<PeerId>> receivers = Optional.empty();
+
+  final List<Witness> witnesses = new ArrayList<>();
   boolean failsReads;
   int openedEnvelopes;
   Runnable beforeRead = () -> {};
@@ -241,6 +246,17 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   @Override
   public Neighbourhood now() {
     return new Neighbourhood(true, isLinked, true, false, Set.of(), Set.of(), Set.of());
+  }
+
+  @Override
+  public Optional<List<PeerId>> receiversOf(String topic) {
+    return receivers;
+  }
+
+  @Override
+  public CompletableFuture<List<Witness>> witnesses(String topic, List<PeerId> members) {
+    return CompletableFuture.completedFuture(
+        witnesses.stream().filter(it -> members.contains(it.key())).toList());
   }
 
   @Override

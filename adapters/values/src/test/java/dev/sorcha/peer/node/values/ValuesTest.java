@@ -6,7 +6,10 @@ import static dev.sorcha.peer.node.values.ValuesNode.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Witness;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
@@ -239,15 +242,68 @@ final class ValuesTest {
   @Test
   void theEndOfAllClaimsLeavesTheFileIntact() throws Exception {
     replace("{'a':'1'}");
+
+    restore();
+
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1'}");
+    assertThat(node.values.facts().paused()).containsExactly(TOPIC);
+  }
+
+  private void restore() throws Exception {
     node.stop();
     try (Connection on = Database.small(node.file, ValueRows.SCHEMA).openWriter()) {
       new ValueRows(on).dropClaims();
     }
+    node.restart("*");
+  }
 
+  @Test
+  void aTableStaysPausedWhileAMemberHasAMessageThatCannotBeFetchedUntilItIsReplaced()
+      throws Exception {
+    replace("{'a':'1'}");
+    List<PeerId> office = List.of(OFFICE.id());
+    node.receivers = Optional.of(office);
+    var lost = new Comparison.End(TOPIC, 7, 1, 0, node.wallMillis + 1);
+    node.witnesses.add(new Witness(OFFICE.id(), List.of(lost)));
+
+    restore();
+    node.pass(Duration.ofMinutes(1));
+
+    assertThat(node.values.facts().awaited()).containsValue(new Values.Awaited(office, office));
+    assertThat(change("{'a':'2'}")).isCompletedWithValue(new Write.NotOwner(true));
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1'}");
+
+    replace("{'a':'3'}");
+    assertThat(node.values.facts()).isEqualTo(Values.Facts.NONE);
+  }
+
+  @Test
+  void aComparisonDoesNotOutlastTheNextRestore() throws Exception {
+    PeerId other = ValuesNode.signer("other").id();
+    replace("{'a':'1'}");
+    node.receivers = Optional.of(List.of(OFFICE.id(), other));
+    node.witnesses.add(new Witness(OFFICE.id(), List.of()));
+    restore();
+    node.witnesses.set(0, new Witness(other, List.of()));
+
+    restore();
+
+    assertThat(node.values.facts().awaited())
+        .containsValue(new Values.Awaited(List.of(OFFICE.id()), List.of()));
+  }
+
+  @Test
+  void aFileOfVersion1KeepsItsTablesAndTheirOwner() throws Exception {
+    replace("{'a':'1'}");
+    node.stop();
+    try (Connection on = Database.small(node.file, ValueRows.SCHEMA).openWriter()) {
+      Sql.execute(on, "DROP TABLE compared; PRAGMA user_version = 1");
+    }
     node.restart("*");
 
-    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1'}");
-    assertThat(node.values.facts().paused()).containsExactly(TOPIC);
+    assertThat(change("{'b':'2'}").resultNow()).isInstanceOf(Write.Done.class);
+    assertThat(replace("{'c':'3'}")).isInstanceOf(Write.Done.class);
+    assertThat(node.published).hasSize(3);
   }
 
   @Test

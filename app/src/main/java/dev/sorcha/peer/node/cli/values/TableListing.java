@@ -79,7 +79,7 @@ record TableListing(Document<ValueJson.TableList> document) {
     }
     return list.tables().stream().anyMatch(row -> row.role().equals("paused"))
         ? Optional.of(
-            "a paused table is not published; 'sorcha-peer health' shows how to resume it")
+            "a paused table is not published; 'sorcha-peer health' says what it waits for")
         : Optional.empty();
   }
 

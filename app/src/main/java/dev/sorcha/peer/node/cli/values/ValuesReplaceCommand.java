@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
           + " so 2,70 and 007 keep their characters.",
       "",
       "JSON is an object of strings, numbers, booleans and {\"data\": BASE64}, or the output of"
-          + " 'values list TOPIC --output json', which resumes a paused table.",
+          + " 'values list TOPIC --output json'.",
       "",
       "CSV has a column of keys and a column of values, in UTF-8 or UTF-16. The first row, or a"
           + " line such as sep=;, shows whether commas, semicolons or tabs separate them. Empty"

@@ -67,6 +67,7 @@ public final class CatchUp {
   private final LeafReads leaves;
   private final LeafRecovery recovery;
   private final Inquiries inquiries;
+  private final Witnessing witnessing;
   private final StreamQuestions questions;
   private final PriorityHints hints;
   private final HoldRelease holds;
@@ -139,6 +140,8 @@ public final class CatchUp {
     this.leaves = new LeafReads(gossip, large, state);
     this.recovery = new LeafRecovery(config, streams, members, gossip, reader, state, line);
     this.inquiries = recovery.inquiries();
+    this.witnessing =
+        new Witnessing(config.self().id(), links, members, reader, recovery.comparisons());
     this.questions = new StreamQuestions(members::isPresent, members::mayReceive);
     this.hints =
         new PriorityHints(config, members, gossip, outbox, reader, state, served.isRecent(), line);
@@ -228,6 +231,7 @@ public final class CatchUp {
     leaves.onLinkGone(peer, out);
     questions.onPeerDown(peer);
     recovery.onPeerDown(peer, out);
+    witnessing.onPeerDown(peer);
     hints.reader().onPeerDown(peer);
     hints.server().onPeerDown(peer);
     reader.onPeerDown(peer, now, out);
@@ -262,6 +266,8 @@ public final class CatchUp {
       case Frame.History.StreamsPassed answer -> inquiries.onAnswer(from, answer);
       case Frame.History.Compare question -> recovery.onQuestion(from, question, out);
       case Frame.History.Compared answer -> recovery.comparisons().onAnswer(from, answer, now, out);
+      case Frame.History.AskWitnesses ask -> witnessing.onAsk(from, ask, out);
+      case Frame.History.Witnesses answer -> witnessing.survey.onAnswer(from, answer, now, out);
       case Frame.History.AskHints ask -> hints.onAsk(from, ask);
       case Frame.History.Hints listed -> hints.onHints(from, listed, now);
       case Frame.History.More() -> reader.plan(from, now);
@@ -293,6 +299,11 @@ public final class CatchUp {
       case Input.HintsListed listed -> hints.server().onListed(listed, out);
       case Input.PriorityIndexed(var topics) -> hints.server().onIndexed(topics);
       case Input.StreamsCompared compared -> recovery.onCompared(compared, now, out);
+      case Input.WitnessesAsked asked -> {
+        startTicking(out);
+        witnessing.onAsked(asked, now, out);
+      }
+      case Input.EndsFound found -> witnessing.server.onFound(found, out);
       case Input.StreamQuestionAwaited(var replyTo) -> questions.onAwaited(replyTo, out);
       case Input.StreamQuestionAnswered(var peer, var passed) ->
           questions.onAnswered(peer, passed, out);
@@ -332,6 +343,7 @@ public final class CatchUp {
     hints.server().onTick();
     questions.onTick(now, out);
     recovery.onTick(now, out);
+    witnessing.survey.onTick(now, out);
     if (!links.reachable().isEmpty() && !directory.isPartitionSuspected()) {
       reader.completeAt(now).ifPresent(state::onComplete);
     }

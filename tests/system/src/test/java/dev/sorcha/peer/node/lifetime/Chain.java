@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A scripted network with real membership, which begins with an office as its only member. */
@@ -46,6 +47,12 @@ final class Chain {
   Member addHub(String name) throws Exception {
     isNextALeaf = false;
     return operators.join(operators.invite(office, name, 1));
+  }
+
+  /** A new machine takes the place of a lost hub. */
+  Member replaceHub(Member lost, String name) throws Exception {
+    isNextALeaf = false;
+    return operators.join(operators.inviteReplacement(office, name), Optional.of(lost));
   }
 
   Member addShop(String name) throws Exception {

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.core.model.Transaction;
@@ -261,6 +262,16 @@ final class Messaging {
             real.answering(),
             real.unanswering(),
             real.leaves());
+      }
+
+      @Override
+      public Optional<List<PeerId>> receiversOf(String topic) {
+        return run.neighbours.receiversOf(topic);
+      }
+
+      @Override
+      public CompletableFuture<List<Witness>> witnesses(String topic, List<PeerId> members) {
+        return run.neighbours.witnesses(topic, members);
       }
 
       @Override

@@ -138,17 +138,30 @@ final class TableCheck {
     world.transcript.note(
         "%s is a %s to version %d from %d",
         envelope, kind, marks.tableVersion(), marks.tableBase());
-    own.signed.add(new Signed(envelope, key, marks.tableVersion()));
+    Node origin = envelope.origin();
+    long basis = kind == Event.REPEAT ? marks.tableVersion() : marks.tableBase();
+    Optional<Table> ofFormerKey =
+        origin.running().flatMap(run -> shown(run, origin)).filter(it -> !it.signer().equals(key));
     if (kind == Event.REPLACE) {
       own.everReplaced.add(key);
+      own.mayOwn.add(key);
+    } else if (kind == Event.REPEAT
+        && ofFormerKey.filter(it -> own.mayOwn.contains(it.signer())).isPresent()) {
+      own.valuesByVersion
+          .computeIfAbsent(marks.tableVersion(), _ -> new ArrayList<>())
+          .addAll(List.copyOf(own.valuesAt(ofFormerKey.get().version())));
+      own.everReplaced.add(key);
+      own.mayOwn.add(key);
+    } else if (own.everReplaced.contains(key) && mayResume(origin, key, basis)) {
       own.mayOwn.add(key);
     } else if (!own.mayOwn.contains(key)) {
       world.transcript.violated(
           Promise.ONLY_OWNERS_PUBLISH,
-          "%s signs a %s without a replace since its restore or its change of key",
-          envelope.origin(),
+          "%s signs a %s although it may have lost newer values",
+          origin,
           kind);
     }
+    own.signed.add(new Signed(envelope, key, marks.tableVersion()));
     if (request != null) {
       List<Map<String, String>> bases =
           request.replaces() ? List.of(Map.of()) : List.copyOf(own.valuesAt(marks.tableBase()));
@@ -156,6 +169,17 @@ final class TableCheck {
           .computeIfAbsent(marks.tableVersion(), _ -> new ArrayList<>())
           .addAll(bases.stream().map(request::appliedTo).toList());
     }
+  }
+
+  /** Only a member list says who could have a newer version, and none of those may have one. */
+  private boolean mayResume(Node origin, PeerId key, long version) {
+    return origin.member.isPresent()
+        && ownOf(origin).signed.stream()
+            .filter(it -> it.key().equals(key) && it.version() > version)
+            .noneMatch(it ->
+                world.nodes.stream()
+                    .anyMatch(
+                        node -> node != origin && node.history.hasStanding(it.envelope().tracked)));
   }
 
   void onAnswered(NodeRun run, Request request, Write.Result result) {

@@ -246,6 +246,10 @@ final class Tables {
     open.put(run, new Open(request, serviceOf(run).values().write(write)));
   }
 
+  Values valuesOf(Node node) {
+    return serviceOf(node.running().orElseThrow()).values();
+  }
+
   private Service serviceOf(NodeRun run) {
     return Objects.requireNonNull(services.get(run));
   }

@@ -23,8 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -49,8 +47,6 @@ final class ValueFailuresIT {
   private static final RepeatInterval NEVER = RepeatInterval.NEVER;
   private static final Duration LIFETIME = Duration.ofMinutes(10);
   private static final String PAUSED = "values.paused";
-  private static final Pattern RESUMING =
-      Pattern.compile("sorcha-peer (values list [^|]+) \\| sorcha-peer (values replace \\S+ -)");
 
   /** What a line of 32 kbit/s carries in 21 minutes. */
   private static final long SNAPSHOT_BYTES = 21 * 60 * 32_000 / 8;
@@ -132,7 +128,7 @@ final class ValueFailuresIT {
   }
 
   @Test
-  void originThatIsRestoredRekeyedOrReplacedPausesUntilAnOperatorRunsReplace() throws Exception {
+  void originResumesByItselfAfterARestoreOrANewKeyButNotOnANewMachine() throws Exception {
     TableLedger table = addOrigin("office", OFTEN);
     Site office = table.origin;
     Site shop = addReader("shop", prices);
@@ -142,21 +138,52 @@ final class ValueFailuresIT {
     table.change();
     table.awaitAt(shop);
 
+    shop.stop();
     office.destroy();
     office.command("restore", backup);
-    assertPausesAndResumes(table, shop);
+    assertPauses(table);
+    office.waitUntil(
+        "names the shop",
+        () -> office.get("/health").toString().contains("compared with " + shop.name));
+    shop.start();
+    assertResumes(table, shop);
 
     office.post("/network/key", "{}".getBytes(UTF_8));
     office.stop();
-    assertPausesAndResumes(table, shop);
+    office.start();
+    office.waitUntil("signs its table again", () -> versionAt(office) > table.version());
+    table.record(versionAt(office), table.values());
+    assertResumes(table, shop);
 
     office.destroy();
     hubs.admit(office, hubs.ofOrigins.address, ",\"replace\":true");
-    assertPausesAndResumes(table, shop);
+    assertPauses(table);
+    table.awaitAt(shop);
+    String listed =
+        CommandRun.in(
+                shop.dataDir(),
+                "values",
+                "list",
+                prices,
+                "--origin",
+                office.name,
+                "--output",
+                "json")
+            .succeeded()
+            .out();
+    CommandRun.withInput(
+            listed, "values", "replace", prices, "-", "--data-dir", office.dataDir().toString())
+        .succeeded();
+    table.record(versionAt(office), table.values());
+    assertResumes(table, shop);
   }
 
-  /** Starts the origin, and follows its finding. */
-  private void assertPausesAndResumes(TableLedger table, Site shop) throws Exception {
+  private long versionAt(Site origin) throws Exception {
+    return origin.get("/values/" + prices).required("version").asLong();
+  }
+
+  /** Starts the origin. */
+  private void assertPauses(TableLedger table) throws Exception {
     Site office = table.origin;
     long startedAt = System.currentTimeMillis();
     office.start();
@@ -171,27 +198,14 @@ final class ValueFailuresIT {
         .until(() ->
             office.storedMessages(prices).stream()
                 .allMatch(it -> it.required("publishedAt").asLong() < startedAt));
-    table.awaitAt(shop);
+  }
 
-    String finding =
-        office
-            .get("/health")
-            .required("findings")
-            .valueStream()
-            .filter(it -> it.required("code").asString().equals(PAUSED))
-            .toList()
-            .toString();
-    Matcher pipe = RESUMING.matcher(finding);
-    assertThat(pipe.find()).as(finding).isTrue();
-    String listed = CommandRun.in(shop.dataDir(), pipe.group(1).split(" ")).succeeded().out();
-    String replace = pipe.group(2) + " --data-dir " + office.dataDir();
-    CommandRun.withInput(listed, replace.split(" ")).succeeded();
-
-    table.record(office.get("/values/" + prices).required("version").asLong(), table.values());
+  private static void assertResumes(TableLedger table, Site shop) throws Exception {
+    Site office = table.origin;
+    office.waitUntil("resumes", () -> !office.findings().containsKey(PAUSED));
     table.awaitAt(office, shop);
     table.change();
     table.awaitAt(office, shop);
-    office.waitUntil("resumes", () -> !office.findings().containsKey(PAUSED));
     awaitRepeatAt(shop, table);
   }
 

@@ -5,18 +5,21 @@ import static dev.sorcha.peer.node.peerport.codec.HistoryCodec.sequence;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.boundary.Frame.History;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
+import dev.sorcha.peer.wire.link.AskWitnesses;
 import dev.sorcha.peer.wire.link.CompareStreams;
 import dev.sorcha.peer.wire.link.StreamEnd;
 import dev.sorcha.peer.wire.link.StreamRange;
 import dev.sorcha.peer.wire.link.StreamsCompared;
+import dev.sorcha.peer.wire.link.Witnesses;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts the frames with which a hub and a leaf compare the leaf's streams. */
+/** Converts the frames with which members compare streams. */
 final class ComparisonCodec {
 
   private ComparisonCodec() {}
@@ -67,6 +70,26 @@ final class ComparisonCodec {
               .setHashes(HistoryCodec.hashes(envelopes))
               .addAllSizes(HistoryCodec.sizes(envelopes))
               .setNextPosition(nextAfter);
+    }
+    return message.build();
+  }
+
+  static AskWitnesses encode(History.AskWitnesses frame) {
+    return AskWitnesses.newBuilder()
+        .setQuestion(frame.number())
+        .setTopic(frame.topic())
+        .addAllMembers(frame.members().stream().map(LogCodec::bytes).toList())
+        .build();
+  }
+
+  static Witnesses encode(History.Witnesses frame) {
+    Witnesses.Builder message =
+        Witnesses.newBuilder()
+            .setQuestion(frame.number())
+            .addAllEnds(frame.ends().stream().map(ComparisonCodec::encode).toList());
+    for (Witness member : frame.members()) {
+      var encoded = message.addMembersBuilder().setKey(LogCodec.bytes(member.key()));
+      member.ends().forEach(end -> encoded.setBeyond(encode(end)));
     }
     return message.build();
   }
@@ -136,6 +159,25 @@ final class ComparisonCodec {
             message.getOffersReceived()
                 ? Optional.of(members("origins", message.getOriginsList()))
                 : Optional.empty()));
+  }
+
+  static History decode(AskWitnesses message) throws MalformedMessageException {
+    return new History.AskWitnesses(
+        message.getQuestion(),
+        topic(message.getTopic()),
+        members("members", message.getMembersList()));
+  }
+
+  static History decode(Witnesses message) throws MalformedMessageException {
+    FieldRange.atMost("members", message.getMembersCount(), Comparison.MAX_ORIGINS + 1);
+    List<Witness> members = new ArrayList<>();
+    for (var member : message.getMembersList()) {
+      members.add(
+          new Witness(
+              LogCodec.peer("key", member.getKey()),
+              member.hasBeyond() ? List.of(decode(member.getBeyond())) : List.of()));
+    }
+    return new History.Witnesses(message.getQuestion(), ends(message.getEndsList()), members);
   }
 
   private static List<Comparison.End> ends(List<StreamEnd> encoded)

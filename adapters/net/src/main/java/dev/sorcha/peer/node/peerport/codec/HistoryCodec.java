@@ -53,6 +53,8 @@ final class HistoryCodec {
       case History.AskStreams ask -> out.setAskStreams(StreamCodec.encode(ask));
       case History.Compare ask -> out.setCompareStreams(ComparisonCodec.encode(ask));
       case History.Compared answer -> out.setStreamsCompared(ComparisonCodec.encode(answer));
+      case History.AskWitnesses ask -> out.setAskWitnesses(ComparisonCodec.encode(ask));
+      case History.Witnesses answer -> out.setWitnesses(ComparisonCodec.encode(answer));
       case History.StreamsPassed answer -> out.setStreamsPassed(StreamCodec.encode(answer));
       case History.More() -> out.setHistoryMore(HistoryMore.getDefaultInstance());
       case History.Cursors cursors -> out.setHistoryCursors(LogCodec.encode(cursors));
@@ -101,6 +103,8 @@ final class HistoryCodec {
       case STREAMS_PASSED -> StreamCodec.decode(message.getStreamsPassed());
       case COMPARE_STREAMS -> ComparisonCodec.decode(message.getCompareStreams());
       case STREAMS_COMPARED -> ComparisonCodec.decode(message.getStreamsCompared());
+      case ASK_WITNESSES -> ComparisonCodec.decode(message.getAskWitnesses());
+      case WITNESSES -> ComparisonCodec.decode(message.getWitnesses());
       case HISTORY_MORE -> new History.More();
       case HISTORY_CURSORS -> LogCodec.decode(message.getHistoryCursors());
       case HISTORY_PAGE -> page(message.getHistoryPage());

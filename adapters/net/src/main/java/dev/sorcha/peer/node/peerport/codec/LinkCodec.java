@@ -508,6 +508,8 @@ public final class LinkCodec {
           STREAMS_PASSED,
           COMPARE_STREAMS,
           STREAMS_COMPARED,
+          ASK_WITNESSES,
+          WITNESSES,
           ASK_HINTS,
           HINTS,
           HISTORY_CURSORS ->

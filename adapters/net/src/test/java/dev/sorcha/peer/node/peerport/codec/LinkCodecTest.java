@@ -16,6 +16,7 @@ import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.Offence;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.Symbol;
+import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
@@ -91,6 +92,13 @@ final class LinkCodecTest {
           new Frame.History.Compared(
               1, new Comparison.Ends(List.of(), "", Optional.of(List.of(INFO.id())))),
           new Frame.History.Compared(0, new Comparison.OtherHubGone()),
+          new Frame.History.AskWitnesses(4, "prices", List.of(INFO.id())),
+          new Frame.History.Witnesses(
+              4,
+              List.of(new Comparison.End("prices", -2, 9, 1, 4)),
+              List.of(
+                  new Witness(INFO.id(), List.of()),
+                  new Witness(INFO.id(), List.of(new Comparison.End("prices", 3, 1, 0, 5))))),
           new Frame.History.AskHints(3, Optional.empty()),
           new Frame.History.Hints(
               3, 9, List.of(new Announcement(ID, 3)), List.of(new Announcement(ID, 4))),

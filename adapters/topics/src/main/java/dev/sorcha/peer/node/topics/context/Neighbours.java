@@ -1,7 +1,10 @@
 package dev.sorcha.peer.node.topics.context;
 
+import dev.sorcha.peer.core.boundary.Witness;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,6 +36,18 @@ public interface Neighbours {
    * @return the marks for which the logs were read; none if that has failed
    */
   CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads);
+
+  /**
+   * The IDs of the other present members that receive a topic; empty outside private networks,
+   * where nobody knows who does. Does not block.
+   */
+  Optional<List<PeerId>> receiversOf(String topic);
+
+  /**
+   * Asks how far this node's own stream in a topic goes at the members with these IDs. A leaf
+   * becomes a witness some time after the first call. One call may be open at a time.
+   */
+  CompletableFuture<List<Witness>> witnesses(String topic, List<PeerId> members);
 
   /** Lets them know that this node's index has stopped following its log, or follows it again. */
   void reportIndexing(boolean canIndex);

@@ -87,7 +87,7 @@ public final class EnvelopeScanner {
   }
 
   /** The sequence up to which the log was read. */
-  long cursor() {
+  public long cursor() {
     return cursor;
   }
 

@@ -126,7 +126,7 @@ public final class StreamComparison {
         report(origin, target, lack.get(), rights.mayPublish(end.topic()));
       }
     }
-    return resultOf(origin, lacks);
+    return resultOf(origin, lacks, List.of());
   }
 
   /** Holes before a received end are not reported, because the leaf may have the same ones. */
@@ -137,6 +137,7 @@ public final class StreamComparison {
             .filter(it -> rights.mayReceive(it.end().topic()))
             .collect(groupingBy(it -> it.end().topic(), LinkedHashMap::new, toList()));
     List<Comparison.Lack> lacks = new ArrayList<>();
+    List<Comparison.End> undelivered = new ArrayList<>();
     RecoveryRule.Memory ofLog = memoryOfLog(task);
     for (List<Comparison.Target> targets : byTopic.values()) {
       StreamKey key = new StreamKey(origin.id(), targets.getFirst().end().topic(), true);
@@ -146,15 +147,18 @@ public final class StreamComparison {
       lack.ifPresent(lacks::add);
       for (Comparison.Target target : targets) {
         Comparison.End end = target.end();
+        if (streams.read(key, it -> RecoveryRule.hasDelivered(it, end))) {
+          continue;
+        }
+        undelivered.add(end);
         if (task.isFinal()
             && lack.filter(it -> it.end().equals(end)).isPresent()
-            && !streams.read(key, it -> RecoveryRule.hasDelivered(it, end))
             && !predatesIndex(key, end, memory)) {
           report(origin, target, lack.orElseThrow(), true);
         }
       }
     }
-    return resultOf(origin, lacks);
+    return resultOf(origin, lacks, undelivered);
   }
 
   private RecoveryRule.Memory memoryOfLog(Comparison.FindLacks task) throws StoreException {
@@ -197,8 +201,10 @@ public final class StreamComparison {
                 context.nanos().getAsLong()));
   }
 
-  private Comparison.Lacks resultOf(Origin origin, List<Comparison.Lack> lacks) {
+  private Comparison.Lacks resultOf(
+      Origin origin, List<Comparison.Lack> lacks, List<Comparison.End> undelivered) {
     Duration indexAge = Duration.ofMillis(context.wallClock().millis() - knownSince);
-    return new Comparison.Lacks(origin.id(), lacks, indexAge, hasGap(Gap.Cause.DAMAGED));
+    return new Comparison.Lacks(
+        origin.id(), lacks, indexAge, hasGap(Gap.Cause.DAMAGED), undelivered);
   }
 }

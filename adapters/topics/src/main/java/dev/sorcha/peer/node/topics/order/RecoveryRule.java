@@ -53,6 +53,17 @@ public final class RecoveryRule {
             it.epoch() == end.epoch() && it.first() <= end.number() && end.number() <= it.last());
   }
 
+  /**
+   * Whether a restored origin has the message at another node's end, or one of its own makes that
+   * obsolete.
+   *
+   * @param obsoleteBefore the signed time of that one. It says nothing across a clock's setback
+   */
+  public static boolean hasReached(OriginStream own, Comparison.End end, long obsoleteBefore) {
+    return hasDelivered(own, end)
+        || (end.time() < obsoleteBefore && end.clockSetbacks() <= own.head().clockSetbacks());
+  }
+
   /** The first eight bytes of the SHA-256 of a line for each end. */
   public static long digestOf(List<Comparison.End> ends) {
     StringBuilder lines = new StringBuilder();

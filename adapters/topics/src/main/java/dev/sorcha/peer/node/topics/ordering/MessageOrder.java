@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.topics.ordering;
 
+import dev.sorcha.peer.core.boundary.Comparison;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.StreamMark;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -14,6 +16,7 @@ import dev.sorcha.peer.node.topics.index.Wait;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
 import dev.sorcha.peer.node.topics.order.OriginStream;
 import dev.sorcha.peer.node.topics.order.Placement;
+import dev.sorcha.peer.node.topics.order.RecoveryRule;
 import dev.sorcha.peer.node.topics.order.StreamKey;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.LinkedHashSet;
@@ -191,6 +194,23 @@ public final class MessageOrder {
       first = earlier.get();
     }
     return first;
+  }
+
+  /** Where a member's stream ends here; empty while later messages of it wait. */
+  public Optional<List<Comparison.End>> endsOf(PeerId origin, String topic) throws StoreException {
+    StreamKey key = new StreamKey(origin, topic, true);
+    return waiting.of(key).isPresent()
+        ? Optional.empty()
+        : Optional.of(streams.read(key, stream -> RecoveryRule.endsOf(topic, stream)));
+  }
+
+  /** See {@link RecoveryRule#hasReached}. A stream that waits for messages has reached nothing. */
+  public boolean hasReached(StreamKey key, List<Comparison.End> ends, long obsoleteBefore)
+      throws StoreException {
+    return waiting.of(key).isEmpty()
+        && streams.read(
+            key,
+            own -> ends.stream().allMatch(it -> RecoveryRule.hasReached(own, it, obsoleteBefore)));
   }
 
   /**

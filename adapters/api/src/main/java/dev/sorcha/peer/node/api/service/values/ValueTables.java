@@ -95,8 +95,9 @@ public final class ValueTables {
   private static ApiException notOwner(String topic, boolean isPaused) {
     String form =
         isPaused
-            ? "this node's table %1$s is paused; check its values, and resume it with 'sorcha-peer"
-                + " values list %1$s --output json | sorcha-peer values replace %1$s -'"
+            ? "this node's table %1$s is paused, because it may be out of date; 'sorcha-peer"
+                  + " health' says what it waits for, and 'sorcha-peer values replace %1$s FILE'"
+                  + " overrides that"
             : "this node does not own a table %1$s; create one with 'sorcha-peer values replace"
                 + " %1$s FILE', or with the call that replaces a table";
     return new ApiException(ErrorCode.NOT_OWNER, form.formatted(topic));
