@@ -71,6 +71,17 @@ final class LeafHintsTest {
   }
 
   @Test
+  void hintsPassWhileAFloodIsSlowedDown() {
+    hub.happens(new Input.LeafFloods(SHIP, 1));
+    List<Announcement> flood =
+        IntStream.range(100, 105).mapToObj(i -> new Announcement(body(i).id(), 1)).toList();
+    hub.sends(SHIP, new Frame.Announce(flood, true));
+    assertThat(hub.framesTo(SHIP, hub.written())).contains(new Frame.Get(List.of(body(100).id())));
+
+    assertThat(requestsAfterHints(2)).containsExactly(body(0).id(), body(1).id());
+  }
+
+  @Test
   void unansweredRequestLeadsToTheSameHintsAgain() {
     assertThat(requestsAfterHints(1)).hasSize(1);
     for (int second = 0; second < 31; second++) {

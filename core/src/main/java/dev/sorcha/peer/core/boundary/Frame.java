@@ -435,6 +435,9 @@ public sealed interface Frame {
       }
     }
 
+    /** Passes an {@link Input.LeafFloods} on, because the leaf may have other hubs. */
+    record SlowLeaf(PeerId leaf, long bytesPerSecond) implements History {}
+
     /** A hub asks a leaf about the leaf's streams. */
     record Compare(long number, Comparison.Question question) implements History {}
 

@@ -673,6 +673,19 @@ public sealed interface Input {
   /** The result of {@link Effect.CompareStreams}; empty if the index is not ready. */
   record StreamsCompared(PeerId peer, Optional<Comparison.Result> result) implements OfHistory {}
 
+  /**
+   * A leaf is about to displace a message that a subscriber here has not read. Its hubs slow it
+   * down for as long as this is repeated.
+   *
+   * @param leaf its member ID
+   */
+  record LeafFloods(PeerId leaf, long bytesPerSecond) implements OfHistory {
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    /** How long one report holds. */
+    public static final Duration LIFETIME = INTERVAL.multipliedBy(3);
+  }
+
   /** The result of {@link Effect.FindEnds}; empty if the index may still get more. */
   record EndsFound(PeerId member, Optional<List<Comparison.End>> ends) implements OfHistory {}
 

@@ -7,7 +7,8 @@ import java.util.LinkedHashMap;
 
 /**
  * Limits the requests to each leaf: their number, because each body costs the event loop a
- * signature check, and their bytes, if the operator has set a rate. A new link does not end a wait.
+ * signature check, and their bytes, if the operator has set a rate or the leaf floods. A new link
+ * does not end a wait.
  */
 final class LeafPace {
   private static final int MAX_PER_SECOND = 250;
@@ -29,6 +30,12 @@ final class LeafPace {
 
     /** The same for hinted bodies alone, at their share of both limits. */
     Instant hintsPaidAt = Instant.MIN;
+
+    /** The lower rate of a flooding leaf has its own account, which ends with the flood. */
+    long slowBytesPerSecond;
+
+    Instant slowUntil = Instant.MIN;
+    Instant slowPaidAt = Instant.MIN;
   }
 
   /** Counts a request. A rate of zero is no limit. */
@@ -60,14 +67,28 @@ final class LeafPace {
     return true;
   }
 
+  /** Sets a further rate until a time. Hinted bodies do not wait for it. */
+  void slow(PeerId leaf, long bytesPerSecond, Instant until, Instant now) {
+    Use use = useOf(leaf);
+    use.slowPaidAt = use.slowUntil.isAfter(now) ? use.slowPaidAt : now;
+    use.slowBytesPerSecond = bytesPerSecond;
+    use.slowUntil = until;
+  }
+
   /** Counts bytes. An idle leaf saves up those of one second. */
   void charge(PeerId leaf, long bytes, long bytesPerSecond, Instant now) {
+    Use use = useOf(leaf);
     if (bytesPerSecond > 0) {
-      Use use = useOf(leaf);
-      use.paidAt =
-          Times.later(use.paidAt, now.minusSeconds(1))
-              .plusNanos(bytes * 1_000_000_000L / bytesPerSecond);
+      use.paidAt = paid(use.paidAt, bytes, bytesPerSecond, now);
     }
+    if (use.slowUntil.isAfter(now)) {
+      use.slowPaidAt = paid(use.slowPaidAt, bytes, use.slowBytesPerSecond, now);
+    }
+  }
+
+  private static Instant paid(Instant before, long bytes, long bytesPerSecond, Instant now) {
+    return Times.later(before, now.minusSeconds(1))
+        .plusNanos(bytes * 1_000_000_000L / bytesPerSecond);
   }
 
   /** The earliest time of the next request, which may be in the past. */
@@ -76,7 +97,9 @@ final class LeafPace {
     if (use == null) {
       return Instant.MIN;
     }
-    return use.asked < MAX_PER_SECOND ? use.paidAt : Times.later(use.paidAt, use.secondEndsAt);
+    Instant slowed = use.slowPaidAt.isBefore(use.slowUntil) ? use.slowPaidAt : use.slowUntil;
+    Instant paidAt = Times.later(use.paidAt, slowed);
+    return use.asked < MAX_PER_SECOND ? paidAt : Times.later(paidAt, use.secondEndsAt);
   }
 
   private Use useOf(PeerId leaf) {

@@ -392,6 +392,11 @@ public final class Pulls {
         leaf, Math.max(0, sizeBytes - entry(id).sizeBytes), config.leafBytesPerSecond(), now);
   }
 
+  /** Fetches no more than this from a leaf until a time, apart from hinted bodies. */
+  public void slow(PeerId leaf, long bytesPerSecond, Instant until, Instant now) {
+    leafPace.slow(leaf, bytesPerSecond, until, now);
+  }
+
   /** Counts a request for a hinted body against a leaf's rate. Returns false if it must wait. */
   public boolean takeRateForHint(PeerId leaf, long sizeBytes, Instant now) {
     return leafPace.takeForHint(leaf, sizeBytes, config.leafBytesPerSecond(), now);

@@ -701,7 +701,8 @@ public enum FindingCode {
       Duration.ZERO,
       "One leaf takes much of the retention",
       "All origins share the space for stored messages. When it is full, the node prunes the oldest"
-          + " ones of every topic, even if a member has not read them.",
+          + " ones of every topic, even if a member has not read them. For a subscriber's unread"
+          + " messages, the hubs first slow the leaf down for up to a day.",
       "if this volume is not intended, fix that leaf's application, or set"
           + " Topics.LeafBytesPerSecond on its hubs; otherwise consider a larger Retention.Size",
       List.of()),

@@ -70,6 +70,7 @@ public final class LeafFrames {
       case Frame.History.Compared _ -> Sender.LEAF;
       case Frame.History.AskWitnesses _ -> Sender.LEAF;
       case Frame.History.Witnesses _ -> Sender.HUB;
+      case Frame.History.SlowLeaf _ -> Sender.NEITHER;
       case Frame.Get _, Frame.Body _, Frame.NotFound _ -> Sender.BOTH;
 
       // A leaf reads its topics, as LeafReads permits. Nobody reads the log of a leaf.

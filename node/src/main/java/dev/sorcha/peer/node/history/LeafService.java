@@ -41,6 +41,7 @@ public final class LeafService {
   public synchronized void connect(Topics opened, Function<PeerId, Optional<LeafRights>> rights) {
     opened.leaves().connect(rights, leaf -> sink.accept(new Input.IndexedForLeaf(leaf)));
     opened.watchPriority(grown -> sink.accept(new Input.PriorityIndexed(grown)));
+    opened.leaves().connectFloods(sink::accept);
     opened.leaves().setCursors(cursors);
     opened.leaves().connectSlowPeriods(file::slowPeriods);
     opened.leaves().evidence().connect(file.leafProgress(), file::saveLeafProgress);

@@ -135,6 +135,7 @@ public final class WireSize {
               NUMBER + topic.length() + ID * members.size();
           case Frame.History.Witnesses(_, var ends, var members) ->
               NUMBER + ends.stream().mapToInt(WireSize::end).sum() + ID * members.size();
+          case Frame.History.SlowLeaf _ -> ID + NUMBER;
           case Frame.History.Refused _, Frame.History.More _ -> 0;
           case Frame.Large.AskContents ask -> ID;
           case Frame.Large.Contents(var id, var manifest) -> ID * (1 + manifest.digests().size());

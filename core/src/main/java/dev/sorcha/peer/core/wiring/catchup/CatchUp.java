@@ -268,6 +268,11 @@ public final class CatchUp {
       case Frame.History.Compared answer -> recovery.comparisons().onAnswer(from, answer, now, out);
       case Frame.History.AskWitnesses ask -> witnessing.onAsk(from, ask, out);
       case Frame.History.Witnesses answer -> witnessing.survey.onAnswer(from, answer, now, out);
+      case Frame.History.SlowLeaf(var leaf, var rate) -> {
+        if (isFullMember(from) && !members.isReadOnly(from)) {
+          slow(leaf, rate, now);
+        }
+      }
       case Frame.History.AskHints ask -> hints.onAsk(from, ask);
       case Frame.History.Hints listed -> hints.onHints(from, listed, now);
       case Frame.History.More() -> reader.plan(from, now);
@@ -303,6 +308,10 @@ public final class CatchUp {
         startTicking(out);
         witnessing.onAsked(asked, now, out);
       }
+      case Input.LeafFloods(var leaf, var rate) -> {
+        slow(leaf, rate, now);
+        inquiries.answering().forEach(hub -> out.send(hub, new Frame.History.SlowLeaf(leaf, rate)));
+      }
       case Input.EndsFound found -> witnessing.server.onFound(found, out);
       case Input.StreamQuestionAwaited(var replyTo) -> questions.onAwaited(replyTo, out);
       case Input.StreamQuestionAnswered(var peer, var passed) ->
@@ -312,6 +321,13 @@ public final class CatchUp {
         reader.acknowledge(out);
       }
     }
+  }
+
+  private void slow(PeerId leaf, long bytesPerSecond, Instant now) {
+    Instant until = now.plus(Input.LeafFloods.LIFETIME);
+    members
+        .newestKeyOfLeaf(leaf)
+        .ifPresent(key -> gossip.pulls().slow(key, bytesPerSecond, until, now));
   }
 
   /** A transaction is on this node's disk. */

@@ -15,6 +15,7 @@ import dev.sorcha.peer.wire.link.HistoryPage;
 import dev.sorcha.peer.wire.link.HistoryRefused;
 import dev.sorcha.peer.wire.link.HistoryUnavailable;
 import dev.sorcha.peer.wire.link.LinkFrame;
+import dev.sorcha.peer.wire.link.SlowLeaf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,9 @@ final class HistoryCodec {
       case History.AskWitnesses ask -> out.setAskWitnesses(ComparisonCodec.encode(ask));
       case History.Witnesses answer -> out.setWitnesses(ComparisonCodec.encode(answer));
       case History.StreamsPassed answer -> out.setStreamsPassed(StreamCodec.encode(answer));
+      case History.SlowLeaf(var leaf, var rate) ->
+          out.setSlowLeaf(
+              SlowLeaf.newBuilder().setLeaf(LogCodec.bytes(leaf)).setBytesPerSecond(rate));
       case History.More() -> out.setHistoryMore(HistoryMore.getDefaultInstance());
       case History.Cursors cursors -> out.setHistoryCursors(LogCodec.encode(cursors));
       case History.Get(var after, var ids) ->
@@ -105,6 +109,10 @@ final class HistoryCodec {
       case STREAMS_COMPARED -> ComparisonCodec.decode(message.getStreamsCompared());
       case ASK_WITNESSES -> ComparisonCodec.decode(message.getAskWitnesses());
       case WITNESSES -> ComparisonCodec.decode(message.getWitnesses());
+      case SLOW_LEAF ->
+          new History.SlowLeaf(
+              LogCodec.peer("leaf", message.getSlowLeaf().getLeaf()),
+              Math.max(1, message.getSlowLeaf().getBytesPerSecond()));
       case HISTORY_MORE -> new History.More();
       case HISTORY_CURSORS -> LogCodec.decode(message.getHistoryCursors());
       case HISTORY_PAGE -> page(message.getHistoryPage());

@@ -510,6 +510,7 @@ public final class LinkCodec {
           STREAMS_COMPARED,
           ASK_WITNESSES,
           WITNESSES,
+          SLOW_LEAF,
           ASK_HINTS,
           HINTS,
           HISTORY_CURSORS ->

@@ -99,6 +99,7 @@ final class LinkCodecTest {
               List.of(
                   new Witness(INFO.id(), List.of()),
                   new Witness(INFO.id(), List.of(new Comparison.End("prices", 3, 1, 0, 5))))),
+          new Frame.History.SlowLeaf(INFO.id(), Long.MAX_VALUE),
           new Frame.History.AskHints(3, Optional.empty()),
           new Frame.History.Hints(
               3, 9, List.of(new Announcement(ID, 3)), List.of(new Announcement(ID, 4))),

@@ -3,9 +3,11 @@ package dev.sorcha.peer.node.topics.index;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What the index holds of each origin that is no stranger. Only the indexer's thread uses it.
@@ -60,6 +62,16 @@ public final class OriginTotals {
     } else if (before.envelopes() > 0 || totals.size() < MAX_ORIGINS) {
       totals.put(entry.origin(), after);
     }
+  }
+
+  /**
+   * The origins with the most bytes and with the most envelopes, both of which retention limits.
+   */
+  public static List<Map.Entry<PeerId, Total>> leadersOf(Map<PeerId, Total> all) {
+    return Stream.of(
+            Comparator.comparingLong(Total::bytes), Comparator.comparingLong(Total::envelopes))
+        .flatMap(order -> all.entrySet().stream().max(Map.Entry.comparingByValue(order)).stream())
+        .toList();
   }
 
   public Map<PeerId, Total> byOrigin() {

@@ -20,6 +20,7 @@ import dev.sorcha.peer.node.topics.index.PostingBackfill;
 import dev.sorcha.peer.node.topics.index.StreamTable;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
+import dev.sorcha.peer.node.topics.leaves.FloodWatch;
 import dev.sorcha.peer.node.topics.leaves.HintListing;
 import dev.sorcha.peer.node.topics.leaves.LeafAnswers;
 import dev.sorcha.peer.node.topics.leaves.LeafReaders;
@@ -77,6 +78,7 @@ public final class IndexRun {
   private final EnvelopeIntake intake;
   private final StrangerAdoption adoption;
   private final IndexPruner pruner;
+  private final FloodWatch floods;
   private final BookmarkSaver bookmarks;
   private final IndexStart start;
 
@@ -124,6 +126,7 @@ public final class IndexRun {
       saver.begin(true);
     }
     pruner = new IndexPruner(store, shared.index(), tables);
+    floods = new FloodWatch(context, shared.index(), shared.leaves());
     bookmarks = new BookmarkSaver(shared);
     cursors = new CursorRebuild(shared, progress, order, judge, tables.entries());
     leafRows = new LeafRows(file, shared.index());
@@ -232,6 +235,7 @@ public final class IndexRun {
   /** Holds retention back for subscribers and leaves, and notes what is still unrecovered. */
   private void reviewReaders() throws StoreException {
     pruner.reviewSubscribers(Math.min(saver.savedThrough(), reviewLeaves()));
+    floods.onTick(tables.entries().totals().byOrigin());
     if (!order.mayHaveReady()) {
       long now = context.nanos().getAsLong();
       shared.leaves().unrecovered().review(tables.streams(), scanner.cursor(), now);

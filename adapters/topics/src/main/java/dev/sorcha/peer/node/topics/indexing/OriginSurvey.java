@@ -11,7 +11,6 @@ import dev.sorcha.peer.node.topics.order.Origin;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Finds the origins that health findings name. It runs once a tick on the indexer's thread. */
 record OriginSurvey(TopicContext context, IndexTables tables, IndexLimits limits) {
@@ -25,12 +24,8 @@ record OriginSurvey(TopicContext context, IndexTables tables, IndexLimits limits
     return new OriginFacts(retention(all), streams());
   }
 
-  /** Retention limits both bytes and records, so either leader may take the larger share. */
   private Optional<OriginFacts.Share> retention(Map<PeerId, OriginTotals.Total> all) {
-    return Stream.of(
-            Comparator.comparingLong(OriginTotals.Total::bytes),
-            Comparator.comparingLong(OriginTotals.Total::envelopes))
-        .flatMap(order -> all.entrySet().stream().max(Map.Entry.comparingByValue(order)).stream())
+    return OriginTotals.leadersOf(all).stream()
         .map(it ->
             share(
                 it.getKey(),

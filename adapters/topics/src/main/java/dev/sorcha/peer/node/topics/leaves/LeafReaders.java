@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.topics.leaves;
 
+import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.members.LeafGrants;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
@@ -32,6 +33,7 @@ public final class LeafReaders {
   private volatile Function<PeerId, Optional<LeafGrants>> grants = _ -> Optional.empty();
   private volatile Supplier<SlowPeriods> slowPeriods = () -> SlowPeriods.NONE;
   private volatile Consumer<PeerId> onNews = _ -> {};
+  private volatile Consumer<Input.LeafFloods> onFlood = _ -> {};
   private volatile Map<PeerId, Long> cursors = Map.of();
   private volatile Map<PeerId, TopicBacklog> backlogs = Map.of();
 
@@ -79,6 +81,15 @@ public final class LeafReaders {
 
   SlowPeriods slowPeriods() {
     return slowPeriods.get();
+  }
+
+  /** Sets who is told, on the indexer's thread, that a leaf must be slowed down. */
+  public void connectFloods(Consumer<Input.LeafFloods> onFlood) {
+    this.onFlood = onFlood;
+  }
+
+  void report(Input.LeafFloods flood) {
+    onFlood.accept(flood);
   }
 
   public RebuildEvidence evidence() {
