@@ -196,12 +196,12 @@ public sealed interface Effect {
     }
   }
 
-  /** Asks the topic index where a member's stream ends. Ends in {@link Input.EndsFound}. */
-  record FindEnds(PeerId member, String topic) implements OfHistory {
+  /** Looks up for a peer where a member's stream ends. Ends in {@link Input.EndsFound}. */
+  record FindEnds(PeerId peer, PeerId member, String topic) implements OfHistory {
 
     /** The result if the index cannot answer. */
     public Input.EndsFound refusal() {
-      return new Input.EndsFound(member, Optional.empty());
+      return new Input.EndsFound(this, Optional.empty());
     }
   }
 

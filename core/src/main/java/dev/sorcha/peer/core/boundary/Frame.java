@@ -414,8 +414,10 @@ public sealed interface Frame {
      * members that the receiver can compare.
      *
      * @param members at most {@link Comparison#MAX_ORIGINS} keys
+     * @param forward whether the receiver first asks its own linked members about the others
+     * @param origin in such a forwarded question, the key of the restored member
      */
-    record AskWitnesses(long number, String topic, List<PeerId> members) implements History {
+    record AskWitnesses(long number, String topic, List<PeerId> members, boolean forward, Optional<PeerId> origin) implements History {
       public AskWitnesses {
         members = List.copyOf(members);
       }

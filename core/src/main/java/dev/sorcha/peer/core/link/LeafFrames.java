@@ -68,7 +68,7 @@ public final class LeafFrames {
       case Frame.Stored _, Frame.Declined _ -> Sender.HUB;
       case Frame.History.Compare _ -> Sender.HUB;
       case Frame.History.Compared _ -> Sender.LEAF;
-      case Frame.History.AskWitnesses _ -> Sender.LEAF;
+      case Frame.History.AskWitnesses ask -> leafIf(ask.origin().isEmpty());
       case Frame.History.Witnesses _ -> Sender.HUB;
       case Frame.History.SlowLeaf _ -> Sender.NEITHER;
       case Frame.Get _, Frame.Body _, Frame.NotFound _ -> Sender.BOTH;

@@ -100,7 +100,7 @@ public final class LeafComparisons {
     boolean offersReceived;
 
     /**
-     * This hub or linked members that want a witness, each with its comparison once it has begun.
+     * The origins that want a witness, each with its comparison once it has begun.
      */
     final LinkedHashMap<PeerId, Optional<LeafComparison>> requested = new LinkedHashMap<>();
 
@@ -112,6 +112,12 @@ public final class LeafComparisons {
 
     /** The same for the last comparison that was completed. */
     long comparedThrough = Long.MIN_VALUE;
+
+    /** That hub may be lost or restored, and the leaf may have what it had got from there. */
+    void onOtherHubGone() {
+      isDue = true;
+      requested.clear();
+    }
 
     /** The comparisons so far may have missed something, so they settle no hole. */
     void compareAgain() {
@@ -139,11 +145,6 @@ public final class LeafComparisons {
 
   public void onPeerDown(PeerId peer) {
     leaves.remove(peer);
-  }
-
-  /** A member may return from another restore, about which earlier comparisons say nothing. */
-  public void forgetWitnessesOf(PeerId origin) {
-    leaves.values().forEach(leaf -> leaf.requested.remove(origin));
   }
 
   /**
@@ -288,7 +289,7 @@ public final class LeafComparisons {
 
   public void onAnswer(PeerId leaf, Frame.History.Compared frame, Instant now, Effects out) {
     if (frame.answer() instanceof Comparison.OtherHubGone) {
-      Optional.ofNullable(leaves.get(leaf)).ifPresent(it -> it.isDue = true);
+      Optional.ofNullable(leaves.get(leaf)).ifPresent(Leaf::onOtherHubGone);
     } else {
       running(leaf).ifPresent(it -> it.onAnswer(frame, now, out));
     }

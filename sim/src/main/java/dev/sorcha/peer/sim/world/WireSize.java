@@ -131,7 +131,7 @@ public final class WireSize {
           case Frame.History.Compared(_, Comparison.OtherHubGone _) -> 2;
           case Frame.History.Compared(_, Comparison.Offer offer) ->
               2 * NUMBER + LISTS + ENTRY * offer.envelopes().size();
-          case Frame.History.AskWitnesses(_, var topic, var members) ->
+          case Frame.History.AskWitnesses(_, var topic, var members, _, _) ->
               NUMBER + topic.length() + ID * members.size();
           case Frame.History.Witnesses(_, var ends, var members) ->
               NUMBER + ends.stream().mapToInt(WireSize::end).sum() + ID * members.size();

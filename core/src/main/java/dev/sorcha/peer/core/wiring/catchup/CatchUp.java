@@ -266,8 +266,8 @@ public final class CatchUp {
       case Frame.History.StreamsPassed answer -> inquiries.onAnswer(from, answer);
       case Frame.History.Compare question -> recovery.onQuestion(from, question, out);
       case Frame.History.Compared answer -> recovery.comparisons().onAnswer(from, answer, now, out);
-      case Frame.History.AskWitnesses ask -> witnessing.onAsk(from, ask, out);
-      case Frame.History.Witnesses answer -> witnessing.survey.onAnswer(from, answer, now, out);
+      case Frame.History.AskWitnesses ask -> witnessing.onAsk(from, ask, now, out);
+      case Frame.History.Witnesses answer -> witnessing.onAnswer(from, answer, now, out);
       case Frame.History.SlowLeaf(var leaf, var rate) -> {
         if (isFullMember(from) && !members.isReadOnly(from)) {
           slow(leaf, rate, now);
@@ -359,7 +359,7 @@ public final class CatchUp {
     hints.server().onTick();
     questions.onTick(now, out);
     recovery.onTick(now, out);
-    witnessing.survey.onTick(now, out);
+    witnessing.onTick(now, out);
     if (!links.reachable().isEmpty() && !directory.isPartitionSuspected()) {
       reader.completeAt(now).ifPresent(state::onComplete);
     }

@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
@@ -46,6 +47,10 @@ final class Ledger {
   final List<Tracked> all = new ArrayList<>();
 
   private final Map<TxId, Tracked> byId = new HashMap<>();
+
+  /** When the latest slowing of each flooding leaf ends. FloodingLeafTest judges its causes. */
+  private final Map<PeerId, Long> slowedUntil = new HashMap<>();
+
   private final Simulation simulation;
   private final Transcript transcript;
   private final Scenario scenario;
@@ -186,6 +191,7 @@ final class Ledger {
             if (!peer.history.latest.containsKey(tracked.id())
                 && isCalm.getAsBoolean()
                 && (!origin.isLeaf || origin.rights.mayPublishSince(calmSince, tracked))
+                && slowedUntil.getOrDefault(origin.firstId(), -1L) < tracked.acceptedAt
                 && !isBehindRefusedMessages(origin, tracked, calmSince)
                 && !isInLongBacklog(peer, origin, readingSince)) {
               transcript.violated(
@@ -292,6 +298,9 @@ final class Ledger {
           .forEach(it -> transcript.note("%s: %s", node, it));
     }
     OpenStore.eachAnswer(answer -> onAnswerOfStore(node, answer)).accept(input);
+    if (input instanceof Input.LeafFloods flood) {
+      slowedUntil.put(flood.leaf(), simulation.nanos() + Input.LeafFloods.LIFETIME.toNanos());
+    }
     if (input instanceof Input.Started started
         && (node.history.rollbacks > 0 || node.history.wasKilled)) {
       // After a crash, or with an old or rebuilt database, entries that had left the outbox return.

@@ -79,19 +79,21 @@ final class PausedTableTest {
   }
 
   @Test
-  void restoredShopResumesOnceItsHubHasComparedTheOtherMembers() {
+  void restoredShopResumesOnceAShopAtAnotherHubHasBeenCompared() {
     live((script, chain) -> {
       Node second = chain.addHub("second").host;
       Node owner = chain.addShop("owner").host;
       Node other = chain.addShop("other").host;
+      script.pass(Duration.ofMinutes(1));
       script.changeHub(owner, chain.office.host);
+      script.changeHub(other, second);
       backUpTable(script, owner);
       Table lost = change(script, owner);
       script.stop(second);
 
       script.lifetime.faults.restore(owner);
       script.pass(TWO_ROUNDS);
-      assertThat(awaitedBy(script, owner)).containsExactly(second.firstId());
+      assertThat(awaitedBy(script, owner)).containsOnly(second.firstId(), other.firstId());
       script.restart(second);
       script.pass(TWO_ROUNDS);
 

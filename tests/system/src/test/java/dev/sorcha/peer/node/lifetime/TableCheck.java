@@ -271,7 +271,12 @@ final class TableCheck {
     Table table = read.get().table();
     view.tables.put(origin, table);
     String json = read.get().json().toStringUtf8();
-    List<Map<String, String>> known = ownOf(origin).valuesAt(table.version());
+    // A replacement machine has the ID, and so the table, of its predecessor.
+    List<Map<String, String>> known =
+        world.everyNode.stream()
+            .filter(it -> it.firstId().equals(origin.firstId()))
+            .flatMap(it -> ownOf(it).valuesAt(table.version()).stream())
+            .toList();
     if (table.isComplete() && known.stream().map(TableCheck::jsonOf).noneMatch(json::equals)) {
       world.transcript.violated(
           Promise.COMPLETE_TABLES_ARE_TRUE,

@@ -78,6 +78,8 @@ final class ComparisonCodec {
     return AskWitnesses.newBuilder()
         .setQuestion(frame.number())
         .setTopic(frame.topic())
+        .setForward(frame.forward())
+        .setOrigin(frame.origin().map(LogCodec::bytes).orElse(ByteString.EMPTY))
         .addAllMembers(frame.members().stream().map(LogCodec::bytes).toList())
         .build();
   }
@@ -105,10 +107,7 @@ final class ComparisonCodec {
   }
 
   static History decode(CompareStreams message) throws MalformedMessageException {
-    Optional<PeerId> origin =
-        message.getOrigin().isEmpty()
-            ? Optional.empty()
-            : Optional.of(LogCodec.peer("origin", message.getOrigin()));
+    Optional<PeerId> origin = origin(message.getOrigin());
     if (!message.hasLacking()) {
       return new History.Compare(
           message.getQuestion(),
@@ -165,7 +164,7 @@ final class ComparisonCodec {
     return new History.AskWitnesses(
         message.getQuestion(),
         topic(message.getTopic()),
-        members("members", message.getMembersList()));
+        members("members", message.getMembersList()), message.getForward(), origin(message.getOrigin()));
   }
 
   static History decode(Witnesses message) throws MalformedMessageException {
@@ -178,6 +177,10 @@ final class ComparisonCodec {
               member.hasBeyond() ? List.of(decode(member.getBeyond())) : List.of()));
     }
     return new History.Witnesses(message.getQuestion(), ends(message.getEndsList()), members);
+  }
+
+  private static Optional<PeerId> origin(ByteString encoded) throws MalformedMessageException {
+    return encoded.isEmpty() ? Optional.empty() : Optional.of(LogCodec.peer("origin", encoded));
   }
 
   private static List<Comparison.End> ends(List<StreamEnd> encoded)
