@@ -417,7 +417,9 @@ public sealed interface Frame {
      * @param forward whether the receiver first asks its own linked members about the others
      * @param origin in such a forwarded question, the key of the restored member
      */
-    record AskWitnesses(long number, String topic, List<PeerId> members, boolean forward, Optional<PeerId> origin) implements History {
+    record AskWitnesses(
+        long number, String topic, List<PeerId> members, boolean forward, Optional<PeerId> origin)
+        implements History {
       public AskWitnesses {
         members = List.copyOf(members);
       }

@@ -687,7 +687,8 @@ public sealed interface Input {
   }
 
   /** The result of {@link Effect.FindEnds}; empty if the index may still get more. */
-  record EndsFound(Effect.FindEnds request, Optional<List<Comparison.End>> ends) implements OfHistory {}
+  record EndsFound(Effect.FindEnds request, Optional<List<Comparison.End>> ends)
+      implements OfHistory {}
 
   /** A page of this node's log was read for a peer; empty if that has failed. */
   record LogListed(PeerId reader, Frame.History.Ask ask, Optional<HistoryPage> page)

@@ -99,9 +99,7 @@ public final class LeafComparisons {
 
     boolean offersReceived;
 
-    /**
-     * The origins that want a witness, each with its comparison once it has begun.
-     */
+    /** The origins that want a witness, each with its comparison once it has begun. */
     final LinkedHashMap<PeerId, Optional<LeafComparison>> requested = new LinkedHashMap<>();
 
     /** The latest signed time of an envelope that has waited behind a hole. */

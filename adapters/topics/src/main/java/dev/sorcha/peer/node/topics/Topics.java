@@ -231,7 +231,8 @@ public final class Topics implements AutoCloseable {
     return indexer
         .request(run ->
             run.hasCaughtUp() && (scanner.cursor() >= stored || scanner.hasNothingUnread(stored))
-                ? new Input.EndsFound(request, run.order.endsOf(originOf(member).id(), request.topic()))
+                ? new Input.EndsFound(
+                    request, run.order.endsOf(originOf(member).id(), request.topic()))
                 : request.refusal())
         .exceptionally(_ -> request.refusal());
   }

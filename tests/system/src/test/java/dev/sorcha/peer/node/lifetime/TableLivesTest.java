@@ -23,11 +23,7 @@ final class TableLivesTest {
 
     assertThat(life.broken()).as(life::toString).isEmpty();
     assertThat(life.toString())
-        .contains(
-            "REPEAT=",
-            "UNPUBLISHED=",
-            "COMPLETE_AT_A_LEAF=",
-            "COMPLETE_FROM_A_LEAF=");
+        .contains("REPEAT=", "UNPUBLISHED=", "COMPLETE_AT_A_LEAF=", "COMPLETE_FROM_A_LEAF=");
   }
 
   @Test

@@ -164,7 +164,9 @@ final class ComparisonCodec {
     return new History.AskWitnesses(
         message.getQuestion(),
         topic(message.getTopic()),
-        members("members", message.getMembersList()), message.getForward(), origin(message.getOrigin()));
+        members("members", message.getMembersList()),
+        message.getForward(),
+        origin(message.getOrigin()));
   }
 
   static History decode(Witnesses message) throws MalformedMessageException {

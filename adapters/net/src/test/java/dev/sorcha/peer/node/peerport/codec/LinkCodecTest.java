@@ -93,7 +93,7 @@ final class LinkCodecTest {
               1, new Comparison.Ends(List.of(), "", Optional.of(List.of(INFO.id())))),
           new Frame.History.Compared(0, new Comparison.OtherHubGone()),
           new Frame.History.AskWitnesses(4, "prices", List.of(INFO.id()), true, Optional.empty()),
- new Frame.History.AskWitnesses(5, "prices", List.of(), false, Optional.of(INFO.id())),
+          new Frame.History.AskWitnesses(5, "prices", List.of(), false, Optional.of(INFO.id())),
           new Frame.History.Witnesses(
               4,
               List.of(new Comparison.End("prices", -2, 9, 1, 4)),

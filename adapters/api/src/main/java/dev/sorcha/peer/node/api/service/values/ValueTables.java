@@ -96,8 +96,8 @@ public final class ValueTables {
     String form =
         isPaused
             ? "this node's table %1$s is paused, because it may be out of date; 'sorcha-peer"
-                  + " health' says what it waits for, and 'sorcha-peer values replace %1$s FILE'"
-                  + " overrides that"
+                + " health' says what it waits for, and 'sorcha-peer values replace %1$s FILE'"
+                + " overrides that"
             : "this node does not own a table %1$s; create one with 'sorcha-peer values replace"
                 + " %1$s FILE', or with the call that replaces a table";
     return new ApiException(ErrorCode.NOT_OWNER, form.formatted(topic));
