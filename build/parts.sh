@@ -124,14 +124,14 @@ part_browser() {
 }
 
 part_coverage() {
-  local agent modules=core,sim,adapters/base,adapters/store,adapters/topics,adapters/values,adapters/net,adapters/api,adapters/telemetry,node,app,client,testkit,sinks
+  local agent covered=core,sim,adapters/base,adapters/store,adapters/topics,adapters/values,adapters/net,adapters/api,adapters/telemetry,node,app,client,testkit,sinks
   rm -f target/jacoco.exec
   need_system_tools
   build_modules -Pbrowser,coverage
   agent=$(grep -m 1 -o -- '-javaagent:[^"]*' "$reports/$part/build.log")
   run_tests '!lint & !long' '.*' "$class_minutes" "$agent"
-  run_maven -q -Pcoverage -pl "$modules" jacoco:report
-  java build/CoverageReport.java "$modules"
+  run_maven -q -Pcoverage -pl "$covered" jacoco:report
+  java build/CoverageReport.java "$covered"
 }
 
 random_tests_class_path() {
