@@ -211,6 +211,11 @@ public final class NodeClient implements AutoCloseable {
     send("DELETE", path, Map.of(), null);
   }
 
+  /** Sends a DELETE request and returns its response. */
+  public <T> T delete(String path, Class<T> type) throws NodeUnreachable, ApiProblem {
+    return document(send("DELETE", path, Map.of(), null), type).value();
+  }
+
   /** Posts a document and returns a long response, which the caller closes. */
   public InputStream stream(String path, Record request) throws NodeUnreachable, ApiProblem {
     return open("POST", path, JSON, text(CliJson.request(request)), true);

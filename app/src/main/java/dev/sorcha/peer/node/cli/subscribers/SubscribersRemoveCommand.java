@@ -7,7 +7,6 @@ import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.TextOutput;
 import dev.sorcha.peer.node.cli.json.CliJson;
-import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.Counts;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
@@ -38,14 +37,13 @@ final class SubscribersRemoveCommand extends NodeCommand {
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     int exitCode = ExitCode.OK;
     NodeClient client = client();
-    // The response of an earlier release does not say what a subscriber had left.
-    Map<String, SubscriberJson.Row> known =
+    Map<String, String> units =
         client.get("/api/v1/subscribers", SubscriberJson.All.class).value().subscribers().stream()
-            .collect(Collectors.toMap(SubscriberJson.Row::name, row -> row));
+            .collect(Collectors.toMap(SubscriberJson.Row::name, Counts::unitOf));
     for (String name : names) {
       try {
-        client.delete("/api/v1/subscribers/" + NodeClient.encoded(name));
-        report(name, Document.orEmpty(known.get(name), SubscriberJson.Row.class));
+        String path = "/api/v1/subscribers/" + NodeClient.encoded(name);
+        report(client.delete(path, SubscriberJson.Removal.class), units.getOrDefault(name, "item"));
       } catch (ApiProblem problem) {
         if (!problem.code().equals("NO_SUCH_SUBSCRIBER")) {
           throw problem;
@@ -57,28 +55,21 @@ final class SubscribersRemoveCommand extends NodeCommand {
     return exitCode;
   }
 
-  private void report(String name, SubscriberJson.Row last) {
-    int rejected = last.rejected() + last.retrying();
+  private void report(SubscriberJson.Removal last, String unit) {
     console()
         .print(
             output.isJson()
-                ? CliJson.object(
-                    new SubscriberJson.Removal(
-                        SubscriberJson.REMOVAL_SCHEMA,
-                        name,
-                        last.acknowledged(),
-                        last.behind(),
-                        rejected))
-                : "removed  " + Formats.sanitize(name, 64));
+                ? CliJson.object(last)
+                : "removed  " + Formats.sanitize(last.name(), 64));
     if (last.behind() > 0) {
       console()
           .say(
               "it was %s behind; to get those items, start a new subscriber after %d"
                   .formatted(
-                      Formats.count(last.behind(), Counts.unitOf(last)), last.acknowledged()));
+                      Formats.count(last.behind(), unit), last.acknowledged()));
     }
-    if (rejected > 0) {
-      console().say("rejected items that were discarded with it: " + rejected);
+    if (last.rejected() > 0) {
+      console().say("rejected items that were discarded with it: " + last.rejected());
     }
   }
 }
