@@ -3,7 +3,6 @@ package dev.sorcha.peer.core.topics;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Offence;
-import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -20,6 +19,9 @@ public final class LeafIntake {
 
   /** Why a body is declined, with the offence if no honest leaf would have sent it. */
   public record Refusal(DeclineReason reason, Optional<Offence> offence) {}
+
+  /** A member with all keys that it has had, and its rights if it is a leaf. */
+  public record Origin(List<PeerId> keys, Optional<LeafRights> leaf) {}
 
   private final Envelopes envelopes;
   private final Function<PeerId, List<PeerId>> keys;
@@ -59,11 +61,7 @@ public final class LeafIntake {
    * @param requested the member among whose streams the hub has requested this body
    */
   public Optional<Refusal> refusalOf(
-      PeerId leaf,
-      LeafRights rights,
-      Optional<Roster.Member> requested,
-      TxId claimed,
-      Transaction body) {
+      PeerId leaf, LeafRights rights, Optional<Origin> requested, TxId claimed, Transaction body) {
     if (!body.id().equals(claimed)) {
       return offence(Offence.WRONG_BYTES);
     }
@@ -78,8 +76,7 @@ public final class LeafIntake {
     if (!isOwn && requested.filter(it -> it.keys().contains(envelope.key())).isEmpty()) {
       return declined(DeclineReason.NOT_OWN_ENVELOPE);
     }
-    Optional<LeafRights> ofSigner =
-        isOwn ? Optional.of(rights) : requested.flatMap(Roster.Member::leaf);
+    Optional<LeafRights> ofSigner = isOwn ? Optional.of(rights) : requested.flatMap(Origin::leaf);
     if (ofSigner.filter(it -> !it.mayPublish(envelope.topic())).isPresent()
         || !(isOwn || rights.mayReceive(envelope.topic()))) {
       return declined(DeclineReason.TOPIC_NOT_GRANTED);

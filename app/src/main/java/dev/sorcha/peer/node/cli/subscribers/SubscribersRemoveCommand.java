@@ -65,8 +65,7 @@ final class SubscribersRemoveCommand extends NodeCommand {
       console()
           .say(
               "it was %s behind; to get those items, start a new subscriber after %d"
-                  .formatted(
-                      Formats.count(last.behind(), unit), last.acknowledged()));
+                  .formatted(Formats.count(last.behind(), unit), last.acknowledged()));
     }
     if (last.rejected() > 0) {
       console().say("rejected items that were discarded with it: " + last.rejected());

@@ -92,7 +92,10 @@ public final class LeafSubmissions {
         intake.refusalOf(
             leaf,
             members.rightsOf(leaf).orElse(LeafRights.NONE),
-            comparisons.requestedOrigin(leaf, id).flatMap(members::memberOf),
+            comparisons
+                .requestedOrigin(leaf, id)
+                .flatMap(members::memberOf)
+                .map(member -> new LeafIntake.Origin(member.keys(), member.leaf())),
             id,
             body.transaction());
     if (refusal.isEmpty()) {
