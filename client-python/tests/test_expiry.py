@@ -43,6 +43,7 @@ def test_every_way_of_publishing_carries_the_deadline(peer: Peer, name: str) -> 
     ("expires", "kind", "text"),
     [
         (600, ValueError, "looks like a duration"),
+        (datetime.fromtimestamp(600, UTC), ValueError, "looks like a duration"),
         (0, ValueError, "looks like a duration"),
         (FUTURE * 1000, ValueError, "not milliseconds"),
         (float("nan"), ValueError, "not a time"),

@@ -81,7 +81,9 @@ def _deadline_millis(expires: object) -> int:
     if isinstance(expires, datetime):
         if expires.utcoffset() is None:
             raise ValueError(f"expires: {expires} has no time zone (expected: {expected})")
-        return max(1, round(expires.timestamp() * 1000))
+        if expires.timestamp() < _MIN_DEADLINE_SECONDS:
+            raise ValueError(f"expires: {expires} looks like a duration (expected: {expected})")
+        return round(expires.timestamp() * 1000)
     if isinstance(expires, bool) or not isinstance(expires, (int, float)):
         raise TypeError(f"expires: {type(expires).__name__} (expected: {expected})")
     if expires < _MIN_DEADLINE_SECONDS:

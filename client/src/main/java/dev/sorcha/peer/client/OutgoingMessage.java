@@ -17,8 +17,10 @@ public final class OutgoingMessage {
   private static final int MAX_HEADERS = 16;
   private static final int MAX_HEADER_BYTES = 2_048;
 
-  /** The latest deadline, whose milliseconds stay exact in JSON. */
-  private static final Instant MAX_DEADLINE = Instant.ofEpochMilli((1L << 53) - 1);
+  /** The node's limits, outside which a number has the wrong unit. */
+  private static final Instant MIN_DEADLINE = Instant.ofEpochMilli(100_000_000_000L);
+
+  private static final Instant MAX_DEADLINE = Instant.ofEpochMilli(999_999_999_999_999L);
 
   private final byte[] bytes;
   private final Map<String, String> headers;
@@ -101,11 +103,16 @@ public final class OutgoingMessage {
    * key}, give it the same deadline.
    *
    * @param deadline is rounded down to milliseconds, and may have passed
+   * @throws IllegalArgumentException before March 1973 or after the year 33658, where a number in
+   *     the wrong unit ends up
    */
   public OutgoingMessage withExpiry(Instant deadline) {
-    if (deadline.isBefore(Instant.ofEpochMilli(1)) || deadline.isAfter(MAX_DEADLINE)) {
+    if (deadline.isBefore(MIN_DEADLINE) || deadline.isAfter(MAX_DEADLINE)) {
       throw new IllegalArgumentException(
-          "deadline: " + deadline + " (expected: 1 to 2^53 - 1 in Unix milliseconds)");
+          "deadline: "
+              + deadline
+              + " looks like a number in the wrong unit (expected: a time such as"
+              + " Instant.now().plusSeconds(600))");
     }
     return new OutgoingMessage(
         bytes, headers, key, Optional.of(deadline.truncatedTo(ChronoUnit.MILLIS)));

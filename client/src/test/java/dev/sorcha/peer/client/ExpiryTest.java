@@ -120,7 +120,12 @@ final class ExpiryTest {
   /** The node would also refuse the other messages of the same request. */
   @Test
   void deadlineOutOfRangeIsRefusedAtOnce() {
-    for (Instant deadline : List.of(Instant.EPOCH, Instant.ofEpochMilli(1L << 53), Instant.MAX)) {
+    for (Instant deadline :
+        List.of(
+            Instant.EPOCH,
+            Instant.ofEpochMilli(1_800_000_000),
+            Instant.ofEpochSecond(1_800_000_000_000L),
+            Instant.MAX)) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> OutgoingMessage.of("").withExpiry(deadline));
     }

@@ -42,7 +42,7 @@ final class MqttExpiryIT {
       rig.node.publish("orders", expiring("past", Instant.now().minus(HOUR)));
       rig.node.publish("orders", expiring("soon", soon));
       rig.node.publish("orders", expiring("hour", soon.plus(HOUR)));
-      rig.node.publish("orders", expiring("far", Instant.ofEpochMilli((1L << 53) - 1)));
+      rig.node.publish("orders", expiring("far", Instant.ofEpochMilli(999_999_999_999_999L)));
       rig.node.publish("orders", "plain");
       Program bridge = rig.bridge("  to-broker: out/{name}\ntopics: orders\nafter: 0\n");
       bridge.awaitText("cannot connect", 1);

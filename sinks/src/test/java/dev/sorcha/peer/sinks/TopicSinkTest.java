@@ -151,7 +151,10 @@ final class TopicSinkTest {
 
   @Test
   void expiredMessageIsWrittenOnlyOnRequestAndThenWithItsDeadlineAndFlag() throws Exception {
-    network.node(0).publish("stock", OutgoingMessage.of("5").withExpiry(Instant.ofEpochMilli(7)));
+    network
+        .node(0)
+        .publish(
+            "stock", OutgoingMessage.of("5").withExpiry(Instant.ofEpochMilli(1_000_000_000_007L)));
     publish("stock", "4");
     var _ = start("valve", "topics: stock");
     var _ = start("erp", "topics: stock\non-expired: forward");
@@ -159,7 +162,9 @@ final class TopicSinkTest {
     assertThat(awaitLines("valve/messages", "4")).hasSize(1);
     assertThat(awaitLines("erp/messages", "4"))
         .satisfiesExactly(
-            line -> assertThat(line.toString()).contains("\"expiresAt\":7,\"expired\":true"),
+            line ->
+                assertThat(line.toString())
+                    .contains("\"expiresAt\":1000000000007,\"expired\":true"),
             line -> assertThat(line.toString()).doesNotContain("expire"));
   }
 

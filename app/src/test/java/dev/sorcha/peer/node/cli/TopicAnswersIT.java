@@ -73,6 +73,7 @@ final class TopicAnswersIT {
           publish orders a --expires 1800000000       | a lifetime with a unit
           publish orders a --expires 999999999999d    | a lifetime with a unit
           publish orders a --expires 1969-12-30       | a date and time
+          publish orders a --expires 1970-01-21       | a date and time
           publish orders --lines --key k --expires 1m | another deadline
           publish a --lines --linger 1m --expires 1m  | less than the lifetime
           publish orders a --copies 2                 | only with --wait

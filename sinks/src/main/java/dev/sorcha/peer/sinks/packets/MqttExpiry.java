@@ -5,6 +5,8 @@ import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Message;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -13,6 +15,9 @@ public final class MqttExpiry {
 
   /** The interval has four bytes. */
   private static final long MAX_SECONDS = 0xffff_ffffL;
+
+  /** The library refuses an earlier deadline, which a clock that was never set would give. */
+  private static final Instant EARLIEST = Instant.ofEpochMilli(100_000_000_000L);
 
   private MqttExpiry() {}
 
@@ -29,7 +34,8 @@ public final class MqttExpiry {
   static Optional<Instant> deadlineOf(Mqtt5Publish packet) {
     OptionalLong seconds = packet.getMessageExpiryInterval();
     return seconds.isPresent()
-        ? Optional.of(Instant.now().plusSeconds(seconds.getAsLong()))
+        ? Optional.of(
+            Collections.max(List.of(EARLIEST, Instant.now().plusSeconds(seconds.getAsLong()))))
         : Optional.empty();
   }
 

@@ -135,7 +135,7 @@ final class ReleasedValuesDataIT {
           .as(line)
           .startsWith("true " + row[4]);
       String otherDeadline =
-          row[5].replaceFirst("\\[\\{(\"expiresAt\":\\d+,)?", "[{\"expiresAt\":7,");
+          row[5].replaceFirst("\\[\\{(\"expiresAt\":\\d+,)?", "[{\"expiresAt\":1000000000007,");
       assertThat(text(repeat(node, row, otherDeadline), "code")).as(line).isEqualTo("KEY_REUSED");
     }
     // The node may index its last messages again after it has started.

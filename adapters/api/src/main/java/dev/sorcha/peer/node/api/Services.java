@@ -71,7 +71,7 @@ public record Services(
         new Subscriptions(backend, reader, stored, live),
         new Acknowledgements(backend, stored, live),
         new Verdicts(backend, messages, rejections),
-        new Publications(submitter, topics),
+        new Publications(submitter, topics, monitor::latestTime),
         messages,
         new TopicWaits(backend, topics, monitor),
         new ContentCounter(backend, topics),

@@ -67,6 +67,15 @@ public final class LeafCalls {
     return Optional.of(new Admission.Refused(Exclusion.WRONG_USAGE, detail));
   }
 
+  /** Whether the other end of a connection has shown the certificate of a leaf. */
+  public static boolean isToLeaf(SSLSession session) {
+    try {
+      return isCallerLeaf(session);
+    } catch (SSLPeerUnverifiedException withoutCertificate) {
+      return false;
+    }
+  }
+
   private static boolean isCallerLeaf(SSLSession session) throws SSLPeerUnverifiedException {
     if (session.getValue(IS_LEAF) instanceof Boolean known) {
       return known;

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.cli.topics;
 
 import dev.sorcha.peer.node.cli.command.Moment;
+import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.config.Quantities;
 import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import java.time.Duration;
@@ -27,7 +28,11 @@ sealed interface Expiry {
   record After(Duration lifetime) implements Expiry {
     @Override
     public MessageMarks marksAt(Instant now) {
-      return MessageMarks.expiringAt(now.plus(lifetime).toEpochMilli());
+      long deadline = now.plus(lifetime).toEpochMilli();
+      if (deadline < MessageMarks.MIN_DEADLINE) {
+        throw new UsageException("--expires: this machine's clock shows " + now + "; set it first");
+      }
+      return MessageMarks.expiringAt(deadline);
     }
   }
 
@@ -48,12 +53,17 @@ sealed interface Expiry {
       return lifetime(text)
           .or(() ->
               Moment.absolute(text, ZoneId.systemDefault())
-                  .filter(time -> time.toEpochMilli() > 0)
+                  .filter(Converter::isDeadline)
                   .map(At::new))
           .orElseThrow(() ->
               new TypeConversionException(
                   "'%s' (expected: a lifetime with a unit, such as 10m, or a date and time such as 2030-03-02T09:15)"
                       .formatted(text)));
+    }
+
+    private static boolean isDeadline(Instant time) {
+      return time.isAfter(Instant.ofEpochMilli(MessageMarks.MIN_DEADLINE))
+          && time.isBefore(Instant.ofEpochMilli(MessageMarks.MAX_DEADLINE));
     }
 
     /** Without a unit, a Unix time or a time of day would pass for a very long lifetime. */

@@ -74,6 +74,8 @@ public final class PublishCommand extends NodeCommand {
   /** How the lines about these envelopes begin. */
   private final Map<TxId, String> names = new HashMap<>();
 
+  private boolean hasReportedExpiry;
+
   @Parameters(
       index = "0",
       paramLabel = "TOPIC",
@@ -228,9 +230,6 @@ public final class PublishCommand extends NodeCommand {
       if (linger.compareTo(lifetime) >= 0) {
         throw new UsageException("--linger (expected: less than the lifetime of --expires)");
       }
-    } else if (expiry instanceof Expiry.At(Instant deadline) && !deadline.isAfter(Instant.now())) {
-      // It may be the late retry of a command whose outcome is unknown.
-      console().say("the deadline " + deadline + " has passed, so consumers will not act on this");
     }
   }
 
@@ -365,6 +364,16 @@ public final class PublishCommand extends NodeCommand {
   private void onPublished(Sender sender, Document<TopicJson.Published> response)
       throws CommandFailed, NodeUnreachable {
     TopicJson.Published published = response.value();
+    if (Boolean.TRUE.equals(published.expired()) && !hasReportedExpiry) {
+      // It may be the late retry of a command whose outcome is unknown, so it is no error.
+      hasReportedExpiry = true;
+      console()
+          .say(
+              "the deadline has passed, so consumers will not act on this"
+                  + (expiry instanceof Expiry.After
+                      ? "; this machine's clock may be behind that of the node or its peers"
+                      : ""));
+    }
     String name =
         output.isJson()
             ? ""

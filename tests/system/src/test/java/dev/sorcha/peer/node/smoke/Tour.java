@@ -273,7 +273,7 @@ final class Tour implements AutoCloseable {
         """
         202 POST /api/v1/topics/stock.eu/messages            four
         202 POST /api/v1/topics/stock.eu/batch               {"messages":[{"text":"five"}]}
-        202 POST /api/v1/topics/command/expiring?expiresAt=1 close
+        202 POST /api/v1/topics/command/expiring?expiresAt=1000000000000 close
         200 GET  /api/v1/topics
         200 POST /api/v1/messages                            @bulk
         200 GET  /api/v1/topics/waiting

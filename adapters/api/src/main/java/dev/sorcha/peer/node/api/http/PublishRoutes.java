@@ -208,19 +208,29 @@ final class PublishRoutes {
           queryCheck.run();
         };
     try (PublishedBodies.Request request = bodies.open(caller.name())) {
-      Publications.Pending pending =
-          publications.start(
-              topic,
-              parser.apply(read(ctx, request, maxBytes, headerCheck)),
-              caller.name(),
-              requestId(ctx),
-              Parameter.copyWait(ctx),
-              new RequestChain());
+      Started started = start(ctx, parser.apply(read(ctx, request, maxBytes, headerCheck)));
+      Publications.Pending pending = started.pending();
       // The body's memory is free before the wait for copies ends.
       var _ = pending.accepted().thenRun(request::close);
-      TopicJson.Published published = TopicJson.Published.of(topic, pending.outcome().get());
+      TopicJson.Published published =
+          TopicJson.Published.of(topic, pending.outcome().get(), started.isExpired());
       HttpListener.json(ctx, published.already() ? 200 : 202, published);
     }
+  }
+
+  /** It holds no messages, because a wait for copies outlasts their memory. */
+  private record Started(Publications.Pending pending, boolean isExpired) {}
+
+  private Started start(Context ctx, List<MessageContent> messages) {
+    return new Started(
+        publications.start(
+            ctx.pathParam("topic"),
+            messages,
+            ApiAuthorizer.callerOf(ctx).name(),
+            requestId(ctx),
+            Parameter.copyWait(ctx),
+            new RequestChain()),
+        publications.isAnyExpired(messages));
   }
 
   /** The standard's form has quotes, which most clients leave out. */

@@ -88,8 +88,8 @@ final class TopicOperations {
               .with(
                   number(
                           "expiresAt",
-                          1,
-                          MessageMarks.MAX,
+                          MessageMarks.MIN_DEADLINE,
+                          MessageMarks.MAX_DEADLINE,
                           "The deadline in Unix milliseconds, which a retry must repeat")
                       .required())
               .with(Query.copyWait())

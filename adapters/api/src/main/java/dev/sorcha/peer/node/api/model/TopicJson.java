@@ -225,6 +225,7 @@ public final class TopicJson {
    * Published messages. They have consecutive numbers.
    *
    * @param already whether an earlier request with the same idempotency key has published them
+   * @param expired only if a deadline had passed when a request for one topic arrived
    * @param reached only after a wait for copies, like {@code nodes}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -236,10 +237,15 @@ public final class TopicJson {
       long firstNumber,
       int count,
       boolean already,
+      @Nullable Boolean expired,
       @Nullable Boolean reached,
       @Nullable List<String> nodes) {
 
     public static Published of(String topic, Publications.Outcome outcome) {
+      return of(topic, outcome, false);
+    }
+
+    public static Published of(String topic, Publications.Outcome outcome, boolean isExpired) {
       PublishResult.Published published = outcome.published();
       return new Published(
           "published/v1",
@@ -249,6 +255,7 @@ public final class TopicJson {
           published.firstNumber(),
           published.count(),
           published.already(),
+          isExpired ? true : null,
           outcome.copies().map(SubmitResult.Copies::reached).orElse(null),
           outcome.copies().map(SubmitResult.Copies::hex).orElse(null));
     }

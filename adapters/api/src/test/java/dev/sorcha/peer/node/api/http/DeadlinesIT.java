@@ -103,21 +103,38 @@ final class DeadlinesIT {
   @Test
   void deadlineOfEveryRouteIsDeliveredAndFlaggedOnceTheNodesClockReachesIt() throws Exception {
     post("/topics/a/expiring?expiresAt=" + FUTURE, "raw");
-    post("/topics/a/batch", "{'messages':[{'text':'late','expiresAt':5},{'text':'lasting'}]}");
+    post(
+        "/topics/a/batch",
+        "{'messages':[{'text':'late','expiresAt':1000000000005},{'text':'lasting'}]}");
     post("/messages", bulk(FUTURE + 1));
     awaitPosition(4);
 
-    assertThat(page()).containsExactly(FUTURE + " -", "5 true", "- -", (FUTURE + 1) + " -");
+    assertThat(page())
+        .containsExactly(FUTURE + " -", "1000000000005 true", "- -", (FUTURE + 1) + " -");
     node.monitor.setLatestTime(Instant.ofEpochMilli(FUTURE));
-    assertThat(page()).containsExactly(FUTURE + " true", "5 true", "- -", (FUTURE + 1) + " -");
+    assertThat(page())
+        .containsExactly(FUTURE + " true", "1000000000005 true", "- -", (FUTURE + 1) + " -");
+  }
+
+  @Test
+  void publisherLearnsThatItsDeadlineHasPassedByTheNodesTime() throws Exception {
+    String path = "/topics/a/expiring?expiresAt=" + FUTURE;
+    assertThat(post(path, "x").has("expired")).isFalse();
+
+    node.monitor.setLatestTime(Instant.ofEpochMilli(FUTURE));
+
+    assertThat(post(path, "x").path("expired").asBoolean()).isTrue();
+    String batch = "{'messages':[{'text':''},{'text':'','expiresAt':" + FUTURE + "}]}";
+    assertThat(post("/topics/a/batch", batch).path("expired").asBoolean()).isTrue();
+    assertThat(post("/topics/a/messages", "x").has("expired")).isFalse();
   }
 
   @Test
   void messageThatStaysOnTheDiskHasItsDeadline() throws Exception {
-    post("/topics/a/expiring?expiresAt=5", new byte[(1 << 20) + 1]);
+    post("/topics/a/expiring?expiresAt=1000000000005", new byte[(1 << 20) + 1]);
     awaitPosition(1);
 
-    assertThat(page()).containsExactly("5 true");
+    assertThat(page()).containsExactly("1000000000005 true");
   }
 
   @Test
@@ -131,28 +148,42 @@ final class DeadlinesIT {
   @Test
   void retryMustRepeatTheDeadline() throws Exception {
     String[] key = {"Idempotency-Key", "k"};
-    post("/topics/a/expiring?expiresAt=5", "x", key);
+    post("/topics/a/expiring?expiresAt=1000000000005", "x", key);
 
-    assertThat(post("/topics/a/batch", "{'messages':[{'text':'x','expiresAt':5}]}", key).toString())
+    assertThat(
+            post("/topics/a/batch", "{'messages':[{'text':'x','expiresAt':1000000000005}]}", key)
+                .toString())
         .contains("\"already\":true");
-    assertThat(post("/topics/a/expiring?expiresAt=6", "x", key).toString()).contains("KEY_REUSED");
+    assertThat(post("/topics/a/expiring?expiresAt=1000000000006", "x", key).toString())
+        .contains("KEY_REUSED");
     assertThat(post("/topics/a/messages", "x", key).toString()).contains("KEY_REUSED");
   }
 
   @Test
   void invalidOrMisplacedDeadlineIsRefusedAndNeverDropped() throws Exception {
     List<JsonNode> responses = new ArrayList<>();
-    for (String value : List.of("0", "-1", "1.5", "'soon'", "9007199254740992")) {
+    for (String value :
+        List.of(
+            "0",
+            "-1",
+            "1.5",
+            "'soon'",
+            "600000",
+            "1800000000",
+            "1800000000000000",
+            "9007199254740992")) {
       responses.add(post("/topics/a/expiring?expiresAt=" + value, "x"));
       responses.add(
           post("/topics/a/batch", "{'messages':[{'text':'','expiresAt':" + value + "}]}"));
     }
     responses.add(post("/topics/a/expiring", "x"));
-    responses.add(post("/topics/a/expiring?expiresAt=5&expiresAt=6", "x"));
-    responses.add(post("/topics/a/messages?expiresAt=5", "x"));
-    responses.add(post("/topics/a/batch?expiresAt=5", "{'messages':[{'text':''}]}"));
-    responses.add(post("/messages?expiresAt=5", bulk(5)));
+    responses.add(post("/topics/a/expiring?expiresAt=1000000000005&expiresAt=1000000000006", "x"));
+    responses.add(post("/topics/a/messages?expiresAt=1000000000005", "x"));
+    responses.add(post("/topics/a/batch?expiresAt=1000000000005", "{'messages':[{'text':''}]}"));
+    responses.add(post("/messages?expiresAt=1000000000005", bulk(FUTURE)));
     responses.add(post("/messages", bulk(0)));
+    responses.add(post("/messages", bulk(FUTURE / 1_000)));
+    responses.add(post("/messages", bulk(FUTURE * 1_000)));
     responses.add(post("/messages", bulk(-1)));
 
     assertThat(responses)
@@ -164,7 +195,7 @@ final class DeadlinesIT {
   void compactStreamShortensOnlyMessagesWithTheSameDeadline() throws Exception {
     post(
         "/topics/a/batch",
-        "{'messages':[{'text':'','expiresAt':5},{'text':'','expiresAt':5},{'text':'','expiresAt':6},{'text':''}]}");
+        "{'messages':[{'text':'','expiresAt':1000000000005},{'text':'','expiresAt':1000000000005},{'text':'','expiresAt':1000000000006},{'text':''}]}");
     awaitPosition(4);
 
     List<String> events = new ArrayList<>();
@@ -176,7 +207,7 @@ final class DeadlinesIT {
       }
     }
 
-    assertThat(events).containsExactly("5 true", "next", "6 true", "- -");
+    assertThat(events).containsExactly("1000000000005 true", "next", "1000000000006 true", "- -");
   }
 
   @Test
@@ -204,7 +235,9 @@ final class DeadlinesIT {
     var request = PublishRequest.newBuilder().setTopic("a");
     assertThatThrownBy(() -> stub.publish(request.clone().addExpiringMessages(message).build()))
         .hasMessageContaining("expiresAt: 0");
-    request.addExpiringMessages(message.setExpiresAt(5));
+    var inSeconds = request.clone().addExpiringMessages(message.setExpiresAt(FUTURE / 1_000));
+    assertThatThrownBy(() -> stub.publish(inSeconds.build())).hasMessageContaining("seconds");
+    request.addExpiringMessages(message.setExpiresAt(1_000_000_000_005L));
     request.addExpiringMessages(message.setExpiresAt(FUTURE));
     assertThatThrownBy(
             () -> stub.publish(request.clone().addMessages(NewMessage.newBuilder()).build()))
@@ -221,6 +254,6 @@ final class DeadlinesIT {
             .build();
     assertThat(stub.subscribeMessages(all).next().getGroups(0).getMessagesList())
         .extracting(TopicMessage::getExpiresAt, TopicMessage::getExpired)
-        .containsExactly(tuple(5L, true), tuple(FUTURE, false));
+        .containsExactly(tuple(1_000_000_000_005L, true), tuple(FUTURE, false));
   }
 }

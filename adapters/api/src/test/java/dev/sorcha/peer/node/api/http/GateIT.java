@@ -92,7 +92,7 @@ final class GateIT {
 
   private static MessageContent expiring(String text, long deadline) {
     return new MessageContent(
-        ByteString.copyFromUtf8(text), Map.of(), MessageMarks.expiringAt(deadline));
+        ByteString.copyFromUtf8(text), Map.of(), new MessageMarks(deadline, 0, 0));
   }
 
   /** Stores an envelope as if a peer had sent it. Its number is also its signed time. */

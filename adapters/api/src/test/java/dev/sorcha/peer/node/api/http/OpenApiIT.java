@@ -282,7 +282,7 @@ final class OpenApiIT {
             .replace("{name}", "orders")
             .replace("values/{topic}", "values/prices")
             .replace("{topic}", "stock")
-            .replace("/expiring", "/expiring?expiresAt=1")
+            .replace("/expiring", "/expiring?expiresAt=1000000000000")
             .replace("{invitation}", "lab-2")
             .replace("{member}", "lab-2");
     String sent = operation.method().equals("GET") ? "" : body;

@@ -9,6 +9,7 @@ import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.loop.CoreInbox;
+import dev.sorcha.peer.node.peerport.LeafCalls;
 import dev.sorcha.peer.node.peerport.codec.CompactFrames;
 import dev.sorcha.peer.node.peerport.codec.GzipBudget;
 import dev.sorcha.peer.node.peerport.codec.GzipSections;
@@ -29,6 +30,7 @@ import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -96,6 +98,7 @@ final class LinkStream {
   private long reportedBytes;
 
   private volatile boolean wantsPacing;
+  private volatile boolean isToLeaf;
 
   /** What the core last heard about the line's speed. Only the link's thread uses it. */
   private Optional<Input.LineMeasured> reportedSpeed = Optional.empty();
@@ -186,13 +189,31 @@ final class LinkStream {
     memory.update();
   }
 
-  PeerClock clock() {
-    return clock;
+  /**
+   * Returns how far this machine's clock is ahead of the peer's. A leaf has no say in the time,
+   * because it could make messages expire in topics in which it has no right.
+   */
+  OptionalLong clockAheadMillis() {
+    return isToLeaf
+        ? OptionalLong.empty()
+        : clock.aheadMillis(System.currentTimeMillis(), runningMillis());
+  }
+
+  /** Sends this machine's time, in a pong that answers no ping. Only the loop's thread calls it. */
+  void tellTime() {
+    if (hasGreeted) {
+      send(Dialect.OURS, new Frame.Pong(0));
+    }
+  }
+
+  private static long runningMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /** Names the connection's TLS session, whose records a paced link keeps short. */
   void onSecured(@Nullable SSLSession session) {
     queue.limitRecordsWith(TlsRecords.limitOf(session));
+    isToLeaf = session != null && LeafCalls.isToLeaf(session);
   }
 
   /** Asks the peer that both ends pace all their frames. This must precede both hellos. */
@@ -308,7 +329,7 @@ final class LinkStream {
       return queue.addBarrier(messages.getFirst());
     }
     if (frame instanceof Frame.Ping(var number)) {
-      clock.onPing(number, System.currentTimeMillis());
+      clock.onPing(number, runningMillis());
     }
     if (frame instanceof Frame.Large.Piece) {
       return queue.add(lane, messages, compress, () -> inbox.put(new Input.ChunkLeft(peer)));
@@ -443,17 +464,16 @@ final class LinkStream {
     if (peerTime <= 0) {
       return;
     }
-    long now = System.currentTimeMillis();
-    long running = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    long running = runningMillis();
     Frame frame =
         incoming.filter(LinkCodec.Incoming::ours).map(LinkCodec.Incoming::frame).orElse(null);
     if (frame instanceof Frame.Pong(var number)) {
-      clock.onPong(number, peerTime, now, running);
+      clock.onPong(number, peerTime, running);
     } else if (frame != null && clock.hasObserved()) {
-      clock.observeDelayed(peerTime, now, running);
+      clock.observeDelayed(peerTime, running);
     } else {
       // Nothing is ahead of the first message, and legacy peers answer no pings.
-      clock.observe(peerTime, now, running);
+      clock.observe(peerTime, running);
     }
   }
 

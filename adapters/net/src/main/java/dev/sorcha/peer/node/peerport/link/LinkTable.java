@@ -3,10 +3,13 @@ package dev.sorcha.peer.node.peerport.link;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.node.loop.ClockSteps;
 import dev.sorcha.peer.node.peerport.fragments.InterruptedFrames;
 import dev.sorcha.peer.node.peerport.limits.ConnectionLimiter;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +27,9 @@ public final class LinkTable {
   private final InterruptedFrames interrupted = new InterruptedFrames();
   private final boolean wantsPacing;
 
+  /** Only the loop's thread uses it. */
+  private final ClockSteps steps;
+
   /** This node's certificate, if it has been renewed since the start. */
   private volatile Optional<PeerMessage> renewed = Optional.empty();
 
@@ -34,7 +40,14 @@ public final class LinkTable {
    * @param wantsPacing whether this node has priority topics, for which its links must be paced
    */
   public LinkTable(boolean wantsPacing) {
+    this(wantsPacing, InstantSource.system());
+  }
+
+  LinkTable(boolean wantsPacing, InstantSource wallClock) {
     this.wantsPacing = wantsPacing;
+    Instant start = wallClock.instant();
+    long startNanos = System.nanoTime();
+    this.steps = new ClockSteps(() -> start.plusNanos(System.nanoTime() - startNanos), wallClock);
   }
 
   LinkId nextId() {
@@ -66,11 +79,11 @@ public final class LinkTable {
         .filter(other -> other != link && other.peer().equals(link.peer()));
   }
 
-  /** The median offset from the clocks of peers that sent their time. */
+  /** The median offset from the clocks of peers that sent their time, other than leaves. */
   public ClockOffset clockOffset() {
     long[] ahead =
         links.values().stream()
-            .flatMapToLong(link -> link.clock().aheadMillis().stream())
+            .flatMapToLong(link -> link.clockAheadMillis().stream())
             .sorted()
             .toArray();
     return new ClockOffset(
@@ -111,7 +124,12 @@ public final class LinkTable {
     links.values().forEach(link -> link.showCertificate(certificate));
   }
 
+  /** Ends a batch. */
   public void flush() {
+    if (steps.poll().isPresent()) {
+      // Peers would otherwise judge deadlines by the old time until the next ping.
+      links.values().forEach(LinkStream::tellTime);
+    }
     while (!gathering.isEmpty()) {
       gathering.removeFirst().flush();
     }

@@ -15,22 +15,32 @@ import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.loop.CoreInbox;
+import dev.sorcha.peer.node.network.authority.Authority;
 import dev.sorcha.peer.node.peerport.codec.LinkCodec;
 import dev.sorcha.peer.node.peerport.codec.OriginalMessages;
 import dev.sorcha.peer.node.peerport.fragments.FragmentFrames;
 import dev.sorcha.peer.node.peerport.limits.PeerMemory;
 import dev.sorcha.peer.node.tls.TrustRules;
+import dev.sorcha.peer.support.TestKeys;
 import dev.sorcha.peer.wire.communication.PeerMessage;
 import dev.sorcha.peer.wire.link.LinkFrame;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -167,6 +177,54 @@ final class LinkStreamTest {
         .containsOnlyOnce(certificate)
         .element(1)
         .isEqualTo(certificate);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"leaf, false", "full, true"})
+  void fastClockOfAPeerMovesTheTimeUnlessItIsALeaf(String role, boolean moves, @TempDir Path folder)
+      throws IOException {
+    Instant now = Instant.now();
+    Certificate[] chain = {
+      Authority.create("acme", folder.resolve("key"), folder.resolve("root"), new char[0], now)
+          .issue(TestKeys.pair("shop").getPublic(), PEER, "shop", role, Duration.ofDays(1), now)
+    };
+    LinkStream link = linkOn(new Stream());
+    link.onSecured(
+        (SSLSession)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SSLSession.class},
+                (_, method, _) -> method.getName().equals("getPeerCertificates") ? chain : null));
+    LinkTable links = new LinkTable(false);
+    links.add(link);
+
+    PeerMessage ping = codec().encode(Dialect.OURS, new Frame.Ping(1)).getFirst();
+    link.onMessage(ping.toBuilder().setTimestamp(now.plusSeconds(3_600).toEpochMilli()).build());
+
+    assertThat(links.clockOffset().latest(now).isAfter(now)).isEqualTo(moves);
+  }
+
+  @Test
+  void peersGetTheTimeOnceAfterTheClockIsSet() {
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
+    Stream stream = new Stream();
+    AtomicLong step = new AtomicLong();
+    LinkTable links = new LinkTable(false, () -> Instant.now().plusSeconds(step.get()));
+    LinkId id = links.nextId();
+    links.add(
+        new LinkStream(id, PEER, new NoCore(), codec(), stream, new WireBytes(), memory, _ -> {}));
+    PeerInfo self = new PeerInfo(PEER, "", 0, List.of(), new Capabilities(true, true, 0));
+    links.send(id, Dialect.OURS, new Frame.Hello(self, "test"));
+    links.flush();
+    assertThat(stream.written).hasSize(1);
+
+    step.set(-3_600);
+    links.flush();
+    links.flush();
+
+    assertThat(stream.written)
+        .hasSize(2)
+        .endsWith(codec().encode(Dialect.OURS, new Frame.Pong(0)).getFirst());
   }
 
   @Test

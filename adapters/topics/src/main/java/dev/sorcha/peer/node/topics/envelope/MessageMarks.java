@@ -17,6 +17,12 @@ public record MessageMarks(long expiresAt, long tableVersion, long tableBase) {
   /** The largest time or version. It stays exact in JSON. */
   public static final long MAX = (1L << 53) - 1;
 
+  /** The earliest deadline that a caller may give, in 1973. Durations and seconds lie below it. */
+  public static final long MIN_DEADLINE = 100_000_000_000L;
+
+  /** The latest one. The year 9999 lies below it, and microseconds above. */
+  public static final long MAX_DEADLINE = 999_999_999_999_999L;
+
   /** A tag and the longest number. */
   private static final int FIELD_BYTES = 11;
 
@@ -29,9 +35,12 @@ public record MessageMarks(long expiresAt, long tableVersion, long tableBase) {
    * @throws IllegalArgumentException with a message for the user
    */
   public static MessageMarks expiringAt(long millis) {
-    if (millis < 1 || millis > MAX) {
+    if (millis < MIN_DEADLINE || millis > MAX_DEADLINE) {
       throw new IllegalArgumentException(
-          "expiresAt: %d (expected: Unix milliseconds from 1 to %d)".formatted(millis, MAX));
+          "expiresAt: %d looks like %s (expected: a point in time, in Unix milliseconds)"
+              .formatted(
+                  millis,
+                  millis < MIN_DEADLINE ? "a duration or seconds" : "microseconds or nanoseconds"));
     }
     return new MessageMarks(millis, 0, 0);
   }

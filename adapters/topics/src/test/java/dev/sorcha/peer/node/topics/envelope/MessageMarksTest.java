@@ -61,8 +61,8 @@ final class MessageMarksTest {
     assertThat(
             Stream.of(
                     MessageMarks.NONE,
-                    MessageMarks.expiringAt(5),
-                    MessageMarks.expiringAt(6),
+                    new MessageMarks(5, 0, 0),
+                    new MessageMarks(6, 0, 0),
                     new MessageMarks(0, 5, 0),
                     new MessageMarks(0, 5, 4))
                 .map(marks -> batch(marks).fingerprint()))
@@ -139,9 +139,10 @@ final class MessageMarksTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {-1, 0, MessageMarks.MAX + 1})
+  @ValueSource(
+      longs = {-1, 0, 600_000, 1_800_000_000, 1_800_000_000_000_000L, MessageMarks.MAX + 1})
   void callersDeadlineOutOfRangeIsRefused(long millis) {
     assertThatThrownBy(() -> MessageMarks.expiringAt(millis))
-        .hasMessageStartingWith("expiresAt: " + millis + " (expected: ");
+        .hasMessageStartingWith("expiresAt: " + millis + " looks like ");
   }
 }

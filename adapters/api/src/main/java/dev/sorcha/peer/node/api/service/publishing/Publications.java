@@ -14,9 +14,11 @@ import dev.sorcha.peer.node.topics.envelope.MessageMarks;
 import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.topics.publishing.RequestChain;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -28,6 +30,7 @@ public final class Publications {
 
   private final Submitter submitter;
   private final Topics topics;
+  private final InstantSource clock;
 
   /**
    * Published messages.
@@ -45,7 +48,11 @@ public final class Publications {
    */
   public record Pending(CompletableFuture<?> accepted, Supplier<Outcome> outcome) {}
 
-  public Publications(Submitter submitter, Topics topics) {
+  /**
+   * @param clock the time by which this node judges deadlines
+   */
+  public Publications(Submitter submitter, Topics topics, InstantSource clock) {
+    this.clock = clock;
     this.submitter = submitter;
     this.topics = topics;
   }
@@ -91,6 +98,13 @@ public final class Publications {
     } catch (IllegalArgumentException invalid) {
       throw new ApiException(ErrorCode.BAD_PARAMETER, Errors.messageOf(invalid));
     }
+  }
+
+  /** Whether the deadline of any of these messages has passed for this node's readers. */
+  public boolean isAnyExpired(List<MessageContent> messages) {
+    OptionalLong first =
+        messages.stream().mapToLong(it -> it.marks().expiresAt()).filter(it -> it != 0).min();
+    return first.isPresent() && first.getAsLong() <= clock.millis();
   }
 
   /**
