@@ -39,14 +39,20 @@ export interface ValuesReceipt {
   readonly published: boolean;
 }
 
-interface TableJson extends TableState {
+/** A node's response with a table. */
+export interface TableJson extends TableState {
   readonly etag: string;
+  /** The etag of the table to which `values` and `deleted` are changes, if they are. */
+  readonly base?: string;
+  readonly deleted?: readonly string[];
   readonly values: Record<string, string | { data: string }>;
 }
 
-export function parseTable(document: unknown): { table: ValueTable; etag: string } {
+/** Returns a whole table, and its JSON, to which a later response may have changes. */
+export function parseTable(document: unknown, last?: TableJson): { table: ValueTable; json: TableJson } {
   try {
-    const { topic, origin, version, complete, confirmedAt, etag, values: members } = document as TableJson;
+    const json = withChanges(document as TableJson, last);
+    const { topic, origin, version, complete, confirmedAt, etag, values: members } = json;
     if (typeof etag !== "string" || typeof complete !== "boolean") {
       throw new TypeError("etag or complete is missing");
     }
@@ -54,10 +60,22 @@ export function parseTable(document: unknown): { table: ValueTable; etag: string
     for (const [key, value] of Object.entries(members)) {
       values.set(key, typeof value === "string" ? value : Buffer.from(value.data, "base64"));
     }
-    return { table: { topic, origin, version, complete, confirmedAt, values }, etag };
+    return { table: { topic, origin, version, complete, confirmedAt, values }, json };
   } catch (cause) {
     throw new PeerError("HTTP_502", 502, "HTTP_502: the response does not describe a table", undefined, { cause });
   }
+}
+
+function withChanges({ base, deleted, ...response }: TableJson, last: TableJson | undefined): TableJson {
+  if (base === undefined) {
+    return response;
+  }
+  if (base !== last?.etag) {
+    throw new TypeError("the changes belong to another state");
+  }
+  const gone = new Set(deleted);
+  const entries = Object.entries({ ...last.values, ...response.values }).filter(([key]) => !gone.has(key));
+  return { ...response, values: Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1))) };
 }
 
 export function parseReceipt(document: unknown): ValuesReceipt {

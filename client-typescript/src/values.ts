@@ -3,7 +3,7 @@ import type { Api } from "./api.js";
 import { copyOf, type Payload } from "./bytes.js";
 import { PeerError } from "./errors.js";
 import { type CallOptions, sleep } from "./signals.js";
-import { parseReceipt, parseTable, type ValueTable, type ValueEntry, type ValuesReceipt } from "./tables.js";
+import { parseReceipt, parseTable, type TableJson, type ValueTable, type ValueEntry, type ValuesReceipt } from "./tables.js";
 import { badTopic, NAME, ORIGIN } from "./topic.js";
 
 /** How long the node waits for a difference before it responds without one. */
@@ -81,15 +81,17 @@ export class Values {
    * restarts of the node. A slow reader skips versions.
    */
   async *watch({ signal }: CallOptions = {}): AsyncGenerator<ValueTable, never> {
-    for (let after = "none", failures = 0; ; ) {
+    let last: TableJson | undefined;
+    for (let failures = 0; ; ) {
       const start = performance.now();
       let table: ValueTable;
       try {
-        const query = { after, wait: String(WAIT_SECONDS) };
-        ({ table, etag: after } = parseTable(await this.#request("GET", query, { signal, waits: true })));
+        const news = last && { confirmedAt: String(last.confirmedAt), changes: "true" };
+        const query = { after: last?.etag ?? "none", ...news, wait: String(WAIT_SECONDS) };
+        ({ table, json: last } = parseTable(await this.#request("GET", query, { signal, waits: true }), last));
       } catch (failure) {
         if (failure instanceof PeerError && (failure.status === NOT_MODIFIED || failure.code === "TABLE_UNKNOWN")) {
-          after = failure.status === NOT_MODIFIED ? after : "none";
+          last = failure.status === NOT_MODIFIED ? last : undefined;
           failures = 0;
           await sleep(Math.max(0, start + MIN_WAIT_MILLIS - performance.now()), signal);
         } else {

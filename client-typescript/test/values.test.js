@@ -56,8 +56,29 @@ test("a watch continues from its last table after quiet times and failures, unti
   await until(() => node.requests.length === 7);
   stop.abort();
   await ended;
-  const cursors = ["none", "a", "a", "a", "a", "none", "b"];
+  const [a, b] = ["a", "b"].map((etag) => `${etag}&confirmedAt=${STATE.confirmedAt}&changes=true`);
+  const cursors = ["none", a, a, a, a, "none", b];
   assert.deepEqual(node.requests, cursors.map((after) => `GET /api/v1/values/t?origin=office&after=${after}&wait=25`));
+});
+
+test("a watch yields whole tables after changes and confirmations", async (t) => {
+  const script = [
+    { values: { milk: "1", salt: "2", tea: "3" } },
+    { etag: "b", base: "other", deleted: ["tea"] },
+    { etag: "b", base: "a", deleted: ["salt", "absent"], values: { ["__proto__"]: "4", milk: "5" } },
+    { etag: "b", base: "b", deleted: [], confirmedAt: 7 },
+    { etag: "c", values: { rice: "6" } },
+  ];
+  const node = await fakeNode(t, (_, response) => say(response, 200, table({ confirmedAt: 1, ...script.shift() })));
+  const seen = [];
+
+  for await (const { values, confirmedAt } of new PeerClient(node).values("t").watch()) {
+    if (seen.push(`${[...values].join(" ")} at ${confirmedAt}`) === 4) break;
+    values.clear();
+  }
+
+  const changed = "__proto__,4 milk,5 tea,3";
+  assert.deepEqual(seen, ["milk,1 salt,2 tea,3 at 1", `${changed} at 1`, `${changed} at 7`, "rice,6 at 1"]);
 });
 
 test("a watch ends at a refusal", async (t) => {

@@ -231,7 +231,7 @@ class AsyncValues:
         return await self._routes.lookup(self._api, key)
 
     def watch(self, *, timeout: float | None = None) -> AsyncGenerator[ValueTable, None]:
-        """Yields the table as soon as the node has it, and again whenever it differs. See `Values.watch`."""
+        """Yields the table as soon as the node has it, and after each change or confirmation. See `Values.watch`."""
         return AsyncReader(self._api, Source(self._routes.watch(self._api), None, timeout))
 
 

@@ -80,9 +80,26 @@ class ValuesReceipt:
 
 
 def parse_table(document: Any) -> ValueTable:
+    return _table_of(document, _parse_values(document))
+
+
+def parse_changes(document: Any, base: ValueTable) -> ValueTable:
+    """Returns the whole table after the changes, with its keys in the node's order."""
+    values = base._values | _parse_values(document)
+    has_new_keys = len(values) > len(base)
+    for key in document["deleted"]:
+        values.pop(key, None)
+    return _table_of(document, {key: values[key] for key in sorted(values)} if has_new_keys else values)
+
+
+def _parse_values(document: Any) -> dict[str, str | bytes]:
+    return {key: _parse_value(value) for key, value in document["values"].items()}
+
+
+def _table_of(document: Any, values: Mapping[str, str | bytes]) -> ValueTable:
     origin = document["origin"]
     return ValueTable(
-        {key: _parse_value(value) for key, value in document["values"].items()},
+        values,
         topic=document["topic"],
         origin=Origin(origin["id"], origin.get("name", ""), origin.get("standing", "unknown")),
         version=document["version"],

@@ -6,6 +6,7 @@ import json
 import time
 from collections.abc import AsyncGenerator, Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
@@ -13,7 +14,7 @@ from ._api import Api
 from ._errors import PeerError, bad_response
 from ._options import ORIGIN, TOPIC_NAME, bad_topic
 from ._outgoing import Payload
-from ._tables import ValueEntry, ValuesReceipt, ValueTable, parse_receipt, parse_table
+from ._tables import ValueEntry, ValuesReceipt, ValueTable, parse_changes, parse_receipt, parse_table
 
 T = TypeVar("T")
 
@@ -22,6 +23,24 @@ _WAIT_SECONDS = 25
 # The node may end a wait early, as when it stops, which must not make a watch spin.
 _MIN_WAIT_SECONDS = 0.5
 _NOT_MODIFIED = 304
+
+
+@dataclass(frozen=True, slots=True)
+class _Seen:
+    """The last state of a watched table."""
+
+    table: ValueTable
+    query: dict[str, str]
+    """Asks for what has changed since."""
+
+    @staticmethod
+    def after(last: "_Seen | None", document: Any) -> "_Seen":
+        query = {"after": document["etag"], "confirmedAt": str(document["confirmedAt"]), "changes": "true"}
+        if "base" not in document:
+            return _Seen(parse_table(document), query)
+        if last is None or last.query["after"] != document["base"]:
+            raise ValueError("the changes belong to another state")
+        return _Seen(parse_changes(document, last.table), query)
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,15 +73,16 @@ class TableRoutes:
 
     async def watch(self, api: Api) -> AsyncGenerator[list[ValueTable], None]:
         """Yields each table in a list, as the readers expect it."""
-        after, failures = "none", 0
+        seen: _Seen | None = None
+        failures = 0
         while True:
             start = time.monotonic()
             try:
-                query = {"after": after, "wait": str(_WAIT_SECONDS)}
-                table, after = await self._request(api, "GET", query, lambda it: (parse_table(it), it["etag"]))
+                query = {**(seen.query if seen else {"after": "none"}), "wait": str(_WAIT_SECONDS)}
+                seen = await self._request(api, "GET", query, partial(_Seen.after, seen))
             except PeerError as error:
                 if error.code == "TABLE_UNKNOWN":
-                    after = "none"
+                    seen = None
                 if error.status == _NOT_MODIFIED or error.code == "TABLE_UNKNOWN":
                     failures = 0
                     await asyncio.sleep(start + _MIN_WAIT_SECONDS - time.monotonic())
@@ -71,7 +91,7 @@ class TableRoutes:
                     failures += 1
             else:
                 failures = 0
-                yield [table]
+                yield [seen.table]
 
     async def _request(
         self, api: Api, method: str, query: dict[str, str], parse: Callable[[Any], T], body: bytes | None = None

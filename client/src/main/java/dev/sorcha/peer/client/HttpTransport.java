@@ -115,9 +115,14 @@ final class HttpTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<Optional<ValueTable>> readValues(
-      String topic, String origin, String key, String after) {
-    return new HttpValues(api).read(topic, origin, key, after);
+  public CompletableFuture<ValueTable> readValues(String topic, String origin, String key) {
+    return new HttpValues(api).read(topic, origin, key);
+  }
+
+  @Override
+  public CompletableFuture<Optional<TableUpdate>> watchValues(
+      String topic, String origin, Optional<ValueTable> seen) {
+    return new HttpValues(api).watch(topic, origin, seen);
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -55,27 +56,57 @@ final class HttpValues {
         });
   }
 
-  /** See {@link Transport#readValues}. Cancelling the result ends the request. */
-  CompletableFuture<Optional<ValueTable>> read(
-      String topic, String origin, String key, String after) {
+  /** See {@link Transport#readValues}. */
+  CompletableFuture<ValueTable> read(String topic, String origin, String key) {
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     add("origin", origin, query);
     add("key", key, query);
-    add("after", after, query);
-    CompletableFuture<byte[]> request = api.get(PATH + topic + query);
-    CompletableFuture<Optional<ValueTable>> result =
-        request.handle((body, failure) -> {
-          if (failure == null) {
-            return Optional.of(tableOf(Json.object(new String(body, UTF_8))));
-          }
-          PeerException refusal = Api.refusal(failure);
-          if (refusal.status() == NOT_MODIFIED && !after.isEmpty()) {
-            return Optional.empty();
-          }
+    return get(
+        PATH + topic + query,
+        HttpValues::tableOf,
+        refusal -> {
           throw refusal;
         });
+  }
+
+  /** See {@link Transport#watchValues}. */
+  CompletableFuture<Optional<Transport.TableUpdate>> watch(
+      String topic, String origin, Optional<ValueTable> seen) {
+    StringJoiner query = new StringJoiner("&", "?", "");
+    add("origin", origin, query);
+    add("after", seen.map(ValueTable::etag).orElse("none"), query);
+    seen.ifPresent(
+        it -> query.add("confirmedAt=" + it.confirmedAt().toEpochMilli()).add("changes=true"));
+    return get(
+        PATH + topic + query,
+        json -> Optional.of(updateOf(json, seen)),
+        refusal -> {
+          if (refusal.status() != NOT_MODIFIED) {
+            throw refusal;
+          }
+          return Optional.empty();
+        });
+  }
+
+  /** Cancelling the result ends the request. */
+  private <T> CompletableFuture<T> get(
+      String path, Function<Map<?, ?>, T> parse, Function<PeerException, T> onRefusal) {
+    CompletableFuture<byte[]> request = api.get(path);
+    CompletableFuture<T> result =
+        request.handle((body, failure) ->
+            failure == null
+                ? parse.apply(Json.object(new String(body, UTF_8)))
+                : onRefusal.apply(Api.refusal(failure)));
     var unused = result.whenComplete((table, failure) -> request.cancel(true));
     return result;
+  }
+
+  private static Transport.TableUpdate updateOf(Map<?, ?> json, Optional<ValueTable> seen) {
+    Object base = json.get("base");
+    requireValid(base == null || seen.filter(it -> it.etag().equals(base)).isPresent());
+    List<?> deleted = json.get("deleted") instanceof List<?> keys ? keys : List.of();
+    return new Transport.TableUpdate(
+        tableOf(json), base == null, deleted.stream().map(String::valueOf).toList());
   }
 
   private static void add(String name, String value, StringJoiner query) {

@@ -83,13 +83,28 @@ public interface Transport {
    *
    * @param origin empty for the node itself
    * @param key the only key to return; empty for all
-   * @param after empty, or else an etag or {@code none}. The call then waits some seconds for a
-   *     difference, and its result is empty if the table still has that etag
    */
-  default CompletableFuture<Optional<ValueTable>> readValues(
-      String topic, String origin, String key, String after) {
+  default CompletableFuture<ValueTable> readValues(String topic, String origin, String key) {
     throw new UnsupportedOperationException("this transport has no tables of values");
   }
+
+  /**
+   * Waits some seconds for a table to change or to be confirmed. It fails like {@link #readValues}.
+   *
+   * @param seen the last state, whose values are ignored; empty to wait for an unknown table
+   * @return empty if there is no news
+   */
+  default CompletableFuture<Optional<TableUpdate>> watchValues(
+      String topic, String origin, Optional<ValueTable> seen) {
+    throw new UnsupportedOperationException("this transport has no tables of values");
+  }
+
+  /**
+   * A new state of a table.
+   *
+   * @param isWhole if false, its values and the deleted keys are changes to the seen state
+   */
+  record TableUpdate(ValueTable table, boolean isWhole, List<String> deleted) {}
 
   /** Reports the error of a handler, and returns whether the item still needs an attempt. */
   default CompletableFuture<Boolean> reportFailure(String subscriber, long sequence, String error) {

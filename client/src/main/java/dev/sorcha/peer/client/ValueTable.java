@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param complete false if the node has missed a change, so that keys may be missing or outdated. A
  *     complete table is one that the origin once had, which need not be its newest
  * @param confirmedAt when the origin published the last message that the node has accepted
- * @param etag differs whenever the table does
+ * @param etag differs whenever the values, the version or the completeness do
  * @param values the bytes of each key, without a copy
  */
 public record ValueTable(

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.client;
 
+import dev.sorcha.peer.client.Transport.TableUpdate;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
@@ -15,14 +16,11 @@ final class ValueWatch implements Consumer {
 
   private static final Logger LOG = System.getLogger(PeerClient.class.getName());
 
-  /** In place of an etag, it makes the node wait for a table that it does not know. */
-  private static final String NO_TABLE = "none";
-
   /** Limits the rate of requests if something responds without waiting. */
   private static final long IDLE_PAUSE_MILLIS = 100;
 
   private final String topic;
-  private final Function<String, CompletableFuture<Optional<ValueTable>>> readAfter;
+  private final Function<Optional<ValueTable>, CompletableFuture<Optional<TableUpdate>>> readAfter;
   private final java.util.function.Consumer<? super ValueTable> handler;
   private final java.util.function.Consumer<? super Throwable> onFatalError;
   private final Thread thread;
@@ -33,7 +31,7 @@ final class ValueWatch implements Consumer {
 
   ValueWatch(
       String topic,
-      Function<String, CompletableFuture<Optional<ValueTable>>> readAfter,
+      Function<Optional<ValueTable>, CompletableFuture<Optional<TableUpdate>>> readAfter,
       java.util.function.Consumer<? super ValueTable> handler,
       java.util.function.Consumer<? super Throwable> onFatalError) {
     this.topic = topic;
@@ -66,16 +64,17 @@ final class ValueWatch implements Consumer {
   }
 
   private void follow() throws InterruptedException {
-    String after = NO_TABLE;
+    WatchedTable table = new WatchedTable();
+    Optional<ValueTable> seen = Optional.empty();
     int failures = 0;
     while (!isStopping()) {
-      Optional<ValueTable> table = Optional.empty();
+      Optional<TableUpdate> update = Optional.empty();
       long pauseMillis = IDLE_PAUSE_MILLIS;
       try {
-        table = read(after);
+        update = read(seen);
         failures = 0;
       } catch (PeerException.TableUnknown unknown) {
-        after = NO_TABLE;
+        seen = Optional.empty();
         failures = 0;
       } catch (PeerException refusal) {
         if (!refusal.isTemporary()) {
@@ -86,9 +85,9 @@ final class ValueWatch implements Consumer {
         }
         pauseMillis = refusal.attempt().pauseMillis(failures++);
       }
-      if (table.isPresent()) {
-        after = table.get().etag();
-        handler.accept(table.get());
+      if (update.isPresent()) {
+        seen = Optional.of(update.get().table());
+        handler.accept(table.after(update.get()));
       } else {
         pause(pauseMillis);
       }
@@ -96,8 +95,8 @@ final class ValueWatch implements Consumer {
   }
 
   /** Returns empty if the table is unchanged, or at the stop. */
-  private Optional<ValueTable> read(String after) throws InterruptedException {
-    CompletableFuture<Optional<ValueTable>> response = readAfter.apply(after);
+  private Optional<TableUpdate> read(Optional<ValueTable> seen) throws InterruptedException {
+    CompletableFuture<Optional<TableUpdate>> response = readAfter.apply(seen);
     var unused = response.whenComplete((table, refusal) -> wake());
     try {
       return awaitUnlessStopped(response) ? response.get() : Optional.empty();

@@ -110,7 +110,8 @@ public final class Values {
   private CompletionStage<Optional<ValueTable>> read(String key) {
     return retrier.retried(() ->
         transport
-            .readValues(topic, origin, key, "")
+            .readValues(topic, origin, key)
+            .thenApply(Optional::of)
             .exceptionally(failure -> {
               PeerException refusal = Api.refusal(failure);
               if (refusal instanceof PeerException.TableUnknown) {
@@ -121,10 +122,10 @@ public final class Values {
   }
 
   /**
-   * Passes the table to a handler as soon as the node knows it, and again whenever it differs. A
-   * slow handler skips versions. The watch outlasts restarts of the node, and ends if the node
-   * refuses it or the handler throws. That error goes to {@link Consumer#await}, or else to the
-   * uncaught exception handler.
+   * Passes the table to a handler as soon as the node knows it, and again whenever it differs or is
+   * confirmed. A slow handler skips versions. The watch outlasts restarts of the node, and ends if
+   * the node refuses it or the handler throws. That error goes to {@link Consumer#await}, or else
+   * to the uncaught exception handler.
    */
   public Consumer watch(java.util.function.Consumer<? super ValueTable> handler) {
     return watch(handler, NamedSubscriber::reportUncaught);
@@ -142,7 +143,7 @@ public final class Values {
     return client.start(
         new ValueWatch(
             topic,
-            after -> transport.readValues(topic, origin, "", after),
+            seen -> transport.watchValues(topic, origin, seen),
             Objects.requireNonNull(handler),
             Objects.requireNonNull(onFatalError)));
   }

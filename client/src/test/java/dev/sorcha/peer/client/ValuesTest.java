@@ -50,7 +50,48 @@ final class ValuesTest {
       assertThat(seen).containsExactly("a", "b");
       assertThat(node.requests)
           .map(it -> it.replace("GET /api/v1/values/prices?origin=office&after=", ""))
-          .containsExactly("none", "none", "a", "a", "a", "none", "b");
+          .map(it -> it.replace("&confirmedAt=0&changes=true", "+"))
+          .containsExactly("none", "none", "a+", "a+", "a+", "none", "b+");
+    }
+  }
+
+  @Test
+  void watchPassesWholeTablesAfterChangesAndConfirmations() throws IOException {
+    var script =
+        List.of(
+                "{'etag':'a','values':{'milk':'1','salt':'2','tea':'3'}}",
+                "{'etag':'b','base':'other','deleted':['tea'],'values':{}}",
+                "{'etag':'b','base':'a','deleted':['salt','absent'],'values':{'jam':'4','milk':'5'}}",
+                "{'etag':'b','base':'b','deleted':[],'values':{},'confirmedAt':7}",
+                "{'etag':'c','values':{'rice':'6'}}")
+            .iterator();
+    List<String> seen = new CopyOnWriteArrayList<>();
+    try (FakeNode node =
+            new FakeNode((exchange, request) -> {
+              if (script.hasNext()) {
+                FakeNode.say(exchange, 200, script.next().replace('\'', '"'));
+              } else {
+                FakeNode.refuse(exchange, 409, "VALUES_OFF");
+              }
+            });
+        PeerClient client = node.client().build()) {
+      Consumer watch =
+          client
+              .values("prices")
+              .watch(
+                  table -> {
+                    seen.add(table.texts() + " at " + table.confirmedAt().toEpochMilli());
+                    table.values().values().forEach(bytes -> bytes[0] = 'x');
+                  },
+                  error -> {});
+
+      assertThatThrownBy(watch::await).isInstanceOf(PeerException.ValuesOff.class);
+      assertThat(seen)
+          .containsExactly(
+              "{milk=1, salt=2, tea=3} at 0",
+              "{jam=4, milk=5, tea=3} at 0",
+              "{jam=4, milk=5, tea=3} at 7",
+              "{rice=6} at 0");
     }
   }
 

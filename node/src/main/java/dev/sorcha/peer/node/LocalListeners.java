@@ -136,6 +136,7 @@ record LocalListeners(
             "api_uploads",
             () -> http.uploads().largeCount() + grpc.uploads().largeCount(),
             2 * Uploads.MAX_LARGE),
+        new Resource("api_watches", http::watches, HttpApi.MAX_WATCHES),
         new Resource("api_exchanges", http::exchanges, HttpApi.MAX_EXCHANGES),
         new Resource(
             "api_part_bytes",

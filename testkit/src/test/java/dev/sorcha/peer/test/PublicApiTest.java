@@ -93,6 +93,7 @@ final class PublicApiTest {
       client.Transport$Outcome
       client.Transport$Query
       client.Transport$Source
+      client.Transport$TableUpdate
       client.Transport$Terms
       client.ValueTable
       client.Values

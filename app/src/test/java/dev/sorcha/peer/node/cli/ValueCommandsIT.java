@@ -160,6 +160,31 @@ final class ValueCommandsIT {
   }
 
   @Test
+  void watchPrintsWholeTablesAsJsonAndShowsAConfirmationWithoutCountingIt() throws Exception {
+    String confirmed = INCOMPLETE.replace("\"confirmedAt\":1", "\"confirmedAt\":2");
+    String values = "\"etag\":\"e\",\"values\":{\"tea\":\"270\"}";
+    String none = "'etag':'e','base':'e','deleted':[],'values':{}";
+    String jam = "'etag':'f','base':'e','deleted':[],'values':{'jam':'5'}";
+    String tea = "'etag':'g','base':'f','deleted':['tea'],'values':{}";
+    try (FakeNode node = new FakeNode(Files.createDirectory(root.resolve("one")))) {
+      node.answer(
+          "/api/v1/values/prices",
+          INCOMPLETE,
+          confirmed.replace(values, none.replace('\'', '"')),
+          confirmed.replace(values, jam.replace('\'', '"')),
+          confirmed.replace(values, tea.replace('\'', '"')));
+
+      assertThat(run("watch prices --count 3 -o json").succeeded().lines())
+          .map(it -> it.substring(it.indexOf("confirmedAt")).replace("\"", ""))
+          .containsExactly(
+              "confirmedAt:1,keys:1,etag:e,values:{tea:270}}",
+              "confirmedAt:2,keys:1,etag:e,values:{tea:270}}",
+              "confirmedAt:2,keys:1,etag:f,values:{jam:5,tea:270}}",
+              "confirmedAt:2,keys:1,etag:g,values:{jam:5}}");
+    }
+  }
+
+  @Test
   void watchWaitsForTheTableAndOutlastsARestart() throws Exception {
     PeerNode first = start();
     assertFailed(run("watch prices --timeout 1s"), ExitCode.TIMED_OUT, "time-out");

@@ -124,9 +124,14 @@ final class LocalTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<Optional<ValueTable>> readValues(
-      String topic, String origin, String key, String after) {
-    return call(services -> LocalValues.read(services.tables(), topic, origin, key, after));
+  public CompletableFuture<ValueTable> readValues(String topic, String origin, String key) {
+    return call(services -> LocalValues.read(services.tables(), topic, origin, key));
+  }
+
+  @Override
+  public CompletableFuture<Optional<TableUpdate>> watchValues(
+      String topic, String origin, Optional<ValueTable> seen) {
+    return call(services -> LocalValues.watch(services.tables(), topic, origin, seen));
   }
 
   @Override

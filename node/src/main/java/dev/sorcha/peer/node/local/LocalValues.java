@@ -1,9 +1,11 @@
 package dev.sorcha.peer.node.local;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.sorcha.peer.client.Transport.TableUpdate;
 import dev.sorcha.peer.client.ValueTable;
 import dev.sorcha.peer.client.ValuesReceipt;
 import dev.sorcha.peer.node.api.model.ValueJson;
+import dev.sorcha.peer.node.api.service.values.SeenTable;
 import dev.sorcha.peer.node.api.service.values.ValueTables;
 import dev.sorcha.peer.node.values.Entry;
 import dev.sorcha.peer.node.values.Table;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -66,20 +69,36 @@ final class LocalValues {
   }
 
   /** See {@link dev.sorcha.peer.client.Transport#readValues}. */
-  static Optional<ValueTable> read(
-      ValueTables tables, String topic, String origin, String key, String after) {
-    Optional<String> named = Optional.of(origin).filter(it -> !it.isEmpty());
-    if (!after.isEmpty()) {
-      try {
-        var _ = tables.awaitOther(topic, named, after, WAIT);
-      } catch (InterruptedException interruption) {
-        Thread.currentThread().interrupt();
-      }
+  static ValueTable read(ValueTables tables, String topic, String origin, String key) {
+    return of(tables.read(tables.table(topic, given(origin)), given(key)), tables);
+  }
+
+  /** See {@link dev.sorcha.peer.client.Transport#watchValues}. */
+  static Optional<TableUpdate> watch(
+      ValueTables tables, String topic, String origin, Optional<ValueTable> last) {
+    SeenTable seen =
+        last.map(it -> new SeenTable(it.etag(), OptionalLong.of(it.confirmedAt().toEpochMilli())))
+            .orElse(SeenTable.NONE);
+    try {
+      var _ = tables.awaitOther(topic, given(origin), seen, WAIT);
+    } catch (InterruptedException interruption) {
+      Thread.currentThread().interrupt();
     }
-    Table table = tables.table(topic, named);
-    return table.etag().equals(after)
-        ? Optional.empty()
-        : Optional.of(of(tables.read(table, Optional.of(key).filter(it -> !it.isEmpty())), tables));
+    Table table = tables.table(topic, given(origin));
+    if (seen.matches(Optional.of(table))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        tables
+            .readChanges(table, seen, table.totals().bytes())
+            .map(it -> new TableUpdate(of(it.content(), tables), false, it.deleted()))
+            .orElseGet(() ->
+                new TableUpdate(
+                    of(tables.read(table, Optional.empty()), tables), true, List.of())));
+  }
+
+  private static Optional<String> given(String text) {
+    return Optional.of(text).filter(it -> !it.isEmpty());
   }
 
   private static ValueTable of(Values.Content content, ValueTables tables) {

@@ -75,6 +75,7 @@ public final class MetricReference {
           "api_message_bytes",
           "api_part_bytes",
           "api_streams",
+          "api_watches",
           "api_uploads",
           "api_whole_body_bytes",
           "body_streams",

@@ -160,9 +160,10 @@ final class ValueFollower {
   /** Returns the number of changed rows. */
   private int store(Table before, TableMessage message, boolean replaces, boolean isOwn)
       throws StoreException {
+    var changed = new RecentChanges.Keys();
     // This pass changes nothing, so a payload that proves malformed or too large leaves no trace.
     Difference planned =
-        file.query(rows -> Difference.of(rows, before, entriesOf(message), replaces, _ -> {}));
+        file.query(rows -> Difference.of(rows, before, entriesOf(message), replaces, changed));
     // The writer has checked this node's own tables, which no later growth of others may break.
     Optional<String> excess =
         isOwn
@@ -172,6 +173,7 @@ final class ValueFollower {
     Table after = ValueRule.after(before, message, excess.isEmpty());
     return file.change(rows -> {
       if (excess.isEmpty()) {
+        status.recentChanges().add(before, after.with(planned.totals()), changed);
         rows.save(after.with(planned.totals()));
         return planned.size() == 0 ? 0 : write(rows, before, entriesOf(message), replaces);
       }

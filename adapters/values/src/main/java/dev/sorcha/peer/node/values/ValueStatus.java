@@ -20,6 +20,7 @@ final class ValueStatus {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final AtomicLong changeCount = new AtomicLong();
+  private final RecentChanges recentChanges = new RecentChanges();
   private volatile Values.Facts facts = Values.Facts.NONE;
 
   /** Only the worker's thread uses the other fields. */
@@ -119,6 +120,10 @@ final class ValueStatus {
 
   Values.Facts facts() {
     return facts;
+  }
+
+  RecentChanges recentChanges() {
+    return recentChanges;
   }
 
   long changeCount() {

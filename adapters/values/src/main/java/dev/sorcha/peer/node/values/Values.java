@@ -142,6 +142,21 @@ public final class Values implements AutoCloseable {
     });
   }
 
+  /**
+   * Returns what has changed since a table had this etag.
+   *
+   * @return empty if the node does not remember that, or if the JSON would exceed the limit
+   */
+  public Optional<TableChanges> readChanges(TableId id, String etag, long maxBytes)
+      throws StoreException {
+    return file.query(rows -> {
+      Optional<Table> table = rows.table(id).filter(this::isVisible);
+      return table.isEmpty()
+          ? Optional.empty()
+          : status.recentChanges().read(rows, table.get(), etag, maxBytes);
+    });
+  }
+
   /** Changes alone would show a table in which most keys seem to have no value. */
   private boolean isVisible(Table table) {
     return table.hasSnapshot() && patterns.matches(table.id().topic());

@@ -86,12 +86,21 @@ final class ValueClient {
     return get(pathOf(topic) + query("origin", origin, "key", key));
   }
 
-  /** Returns a table once it differs from the known one, or nothing if that takes a while. */
-  Optional<ShownTable> awaitOther(String topic, @Nullable String origin, String etag)
+  /**
+   * Returns the whole table once it differs or is confirmed, or nothing if that takes a while.
+   *
+   * @param known null to wait for a table that the node does not have
+   */
+  Optional<ShownTable> awaitOther(String topic, @Nullable String origin, @Nullable ShownTable known)
       throws CommandFailed, NodeUnreachable, ApiProblem {
+    String after = known == null ? "none" : known.facts().etag();
+    String path = pathOf(topic) + query("origin", origin, "after", after) + "&wait=" + WAIT_SECONDS;
     try {
       return Optional.of(
-          get(pathOf(topic) + query("origin", origin, "after", etag) + "&wait=" + WAIT_SECONDS));
+          known == null
+              ? get(path)
+              : TableMerge.of(
+                  known, get(path + "&changes=true&confirmedAt=" + known.facts().confirmedAt())));
     } catch (ApiProblem problem) {
       if (problem.status() == 304) {
         return Optional.empty();

@@ -36,15 +36,14 @@ import picocli.CommandLine.Parameters;
     footer = {
       "Each state begins with a line that says whether the table is complete. The keys that were"
           + " added (+), changed (~) and deleted (-) follow it. With --output json, each line is"
-          + " the whole table. States that follow each other quickly may be shown as one.",
+          + " the whole table. States that follow each other quickly may be shown as one."
+          + " When the owner confirms a state, it is shown again, and --count does not count that.",
       "",
       "Waits for a table that the node does not have yet, and continues after a restart of the"
           + " node. Exit status 0: --count is reached; 5: --timeout has passed before that, or"
           + " before the table arrived; 130: ^C."
     })
 final class ValuesWatchCommand extends NodeCommand {
-
-  private static final String UNKNOWN = "none";
 
   @Parameters(paramLabel = "TOPIC", description = "The topic of the table.")
   private String topic = "";
@@ -70,8 +69,10 @@ final class ValuesWatchCommand extends NodeCommand {
   private Map<String, byte[]> shown = Map.of();
   private long seen;
 
-  /** That of the last response, or null before the first one. */
-  private @Nullable String etag;
+  /** Null while the node has no table, and before its first response. */
+  private @Nullable ShownTable last;
+
+  private boolean isWaiting;
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
@@ -136,23 +137,26 @@ final class ValuesWatchCommand extends NodeCommand {
   private void poll(NodeClient client) throws CommandFailed, NodeUnreachable, ApiProblem {
     ValueClient node = new ValueClient(client);
     try {
-      (etag == null
+      (last == null && !isWaiting
               ? Optional.of(node.table(topic, origin, null))
-              : node.awaitOther(topic, origin, etag))
+              : node.awaitOther(topic, origin, last))
           .ifPresent(table -> show(table, client.now()));
     } catch (ApiProblem problem) {
       if (!problem.code().equals("TABLE_UNKNOWN")) {
         throw problem;
       }
-      if (!UNKNOWN.equals(etag)) {
+      if (!isWaiting) {
         console().say("waiting for the table (" + problem.getMessage() + ")");
       }
-      etag = UNKNOWN;
+      isWaiting = true;
+      last = null;
     }
   }
 
   private void show(ShownTable table, Instant now) {
-    etag = table.facts().etag();
+    boolean isConfirmation = last != null && last.facts().etag().equals(table.facts().etag());
+    last = table;
+    isWaiting = false;
     if (!output.isJson()) {
       Map<String, byte[]> values = table.values();
       console().print(table.summary(now) + changesTo(values));
@@ -163,7 +167,7 @@ final class ValuesWatchCommand extends NodeCommand {
         console().say(table.summary(now));
       }
     }
-    seen++;
+    seen += isConfirmation ? 0 : 1;
     isOutputClosed |= console().out().checkError();
     if (isOutputClosed || (count != null && seen >= count)) {
       resumption.close();

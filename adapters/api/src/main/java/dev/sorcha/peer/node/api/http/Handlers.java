@@ -52,6 +52,7 @@ final class Handlers {
       Uploads uploads,
       BodyMemory memory,
       OpenStreams streams,
+      OpenStreams watches,
       Dashboard dashboard,
       Duration heartbeat) {
     this.transactions = new TransactionRoutes(services, uploads);
@@ -64,7 +65,7 @@ final class Handlers {
     this.publish = new PublishRoutes(services, memory);
     this.messages = new MessageRoutes(services, streams, heartbeat);
     this.topics = new TopicRoutes(services);
-    this.values = new ValueRoutes(services, memory, streams);
+    this.values = new ValueRoutes(services, memory, watches);
     this.exports = new ExportRoute(services, streams);
     this.sketches = new SketchRoutes(services, exports, memory);
     this.imports = new ImportRoutes(services, memory);

@@ -27,6 +27,7 @@ public final class HttpApi implements AutoCloseable {
   private final Tokens tokens;
   private final HttpListener listener;
   private final OpenStreams streams;
+  private final OpenStreams watches = OpenStreams.forWatches();
   private final Dashboard dashboard;
   private final Uploads uploads;
   private final Handlers handlers;
@@ -39,7 +40,7 @@ public final class HttpApi implements AutoCloseable {
     this.streams = new OpenStreams();
     this.uploads = new Uploads(services.submitter(), memory);
     this.dashboard = new Dashboard(services, tokens, binding, heartbeat);
-    this.handlers = new Handlers(services, uploads, memory, streams, dashboard, heartbeat);
+    this.handlers = new Handlers(services, uploads, memory, streams, watches, dashboard, heartbeat);
     this.listener =
         HttpListener.open(
             "api-port",
@@ -82,6 +83,14 @@ public final class HttpApi implements AutoCloseable {
     return streams.count();
   }
 
+  /** Limit for {@link #watches}. */
+  public static final int MAX_WATCHES = OpenStreams.MAX_WATCHES;
+
+  /** Returns the number of requests that wait for a table of values to change. */
+  public int watches() {
+    return watches.count();
+  }
+
   /** Limit for {@link #exchanges}. */
   public static final int MAX_EXCHANGES = 2;
 
@@ -103,6 +112,7 @@ public final class HttpApi implements AutoCloseable {
   /** Ends the sessions and streams of tokens that are no longer accepted. */
   public void endRevoked() {
     streams.endUnless(tokens::isCurrent);
+    watches.endUnless(tokens::isCurrent);
     dashboard.endRevoked();
   }
 
@@ -120,6 +130,7 @@ public final class HttpApi implements AutoCloseable {
   @Override
   public void close() {
     dashboard.close();
+    watches.close();
     streams.close();
     listener.close();
   }

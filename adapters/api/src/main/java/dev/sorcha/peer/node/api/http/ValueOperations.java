@@ -40,6 +40,15 @@ final class ValueOperations {
                   text("origin", "Name or ID of the node that writes it; by default this node"),
                   text("key", "Only this key"),
                   text("after", "Wait until the etag differs from this; none waits for the table"),
+                  number(
+                      "confirmedAt",
+                      0,
+                      Long.MAX_VALUE,
+                      "With after: also stop waiting when confirmedAt differs from this"),
+                  new Query(
+                      "changes",
+                      Schemas.schema("type", "boolean"),
+                      "With after: only what has changed since, if the response has base"),
                   number("wait", 0, ValueRoutes.MAX_WAIT_SECONDS, "Longest wait in seconds"))
               .answers(ValueJson.Content.class)
               .answers(new Answer(304, Optional.empty())),

@@ -17,10 +17,12 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.api.service.SharedBudget;
 import dev.sorcha.peer.node.api.service.publishing.Publications;
 import dev.sorcha.peer.node.api.service.publishing.PublishedBodies;
+import dev.sorcha.peer.node.api.service.values.SeenTable;
 import dev.sorcha.peer.node.api.service.values.ValueTables;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.values.Entry;
 import dev.sorcha.peer.node.values.Table;
+import dev.sorcha.peer.node.values.TableChanges;
 import dev.sorcha.peer.node.values.Values;
 import dev.sorcha.peer.node.values.Write;
 import io.javalin.http.Context;
@@ -33,6 +35,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that write and read tables of values. */
 final class ValueRoutes {
@@ -50,12 +54,12 @@ final class ValueRoutes {
 
   private final ValueTables tables;
   private final BodyMemory memory;
-  private final OpenStreams streams;
+  private final OpenStreams watches;
 
-  ValueRoutes(Services services, BodyMemory memory, OpenStreams streams) {
+  ValueRoutes(Services services, BodyMemory memory, OpenStreams watches) {
     this.tables = services.tables();
     this.memory = memory;
-    this.streams = streams;
+    this.watches = watches;
   }
 
   void list(Context ctx) {
@@ -142,21 +146,45 @@ final class ValueRoutes {
     Optional<String> key = Optional.ofNullable(ctx.queryParam("key"));
     var _ = ValueTables.checked(() -> key.map(Entry::keyOf));
     int seconds = Parameter.number(ctx, "wait", DEFAULT_WAIT_SECONDS, 0, MAX_WAIT_SECONDS);
-    String after = ctx.queryParam("after");
-    if (after != null && seconds > 0 && after.equals(tables.etag(topic, origin))) {
+    boolean wantsChanges = Parameter.flag(ctx, "changes") && key.isEmpty();
+    OptionalLong confirmedAt = Parameter.millis(ctx, "confirmedAt");
+    Optional<SeenTable> seen =
+        Optional.ofNullable(ctx.queryParam("after")).map(it -> new SeenTable(it, confirmedAt));
+    if (seen.isPresent() && seconds > 0 && tables.isCurrent(topic, origin, seen.get())) {
       Duration timeout = Duration.ofSeconds(seconds);
-      if (!HttpStreams.run(ctx, streams, () -> tables.awaitOther(topic, origin, after, timeout))) {
+      if (!HttpStreams.run(
+          ctx, watches, () -> tables.awaitOther(topic, origin, seen.get(), timeout))) {
         throw new ApiException(
             ErrorCode.SHUTTING_DOWN, "the node is shutting down, or the token was revoked");
       }
     }
     Table table = tables.table(topic, origin);
-    if (table.etag().equals(after)) {
+    if (seen.isPresent() && seen.get().matches(Optional.of(table))) {
       ctx.status(304);
       return;
     }
     try (SharedBudget.Lease lease = memory.lease(caller.name())) {
-      send(ctx, load(table, key, lease));
+      if (wantsChanges && seen.isPresent()) {
+        sendChanges(ctx, table, seen.get(), lease);
+      } else {
+        send(ctx, load(table, key, lease), null, null);
+      }
+    }
+  }
+
+  /** Sends the whole table if the changes are forgotten, or if they are large and exceed it. */
+  private void sendChanges(Context ctx, Table table, SeenTable seen, SharedBudget.Lease lease)
+      throws IOException {
+    long bytes = table.totals().bytes();
+    Optional<TableChanges> changes = tables.readChanges(table, seen, BodyMemory.SMALL);
+    if (changes.isEmpty() && bytes > BodyMemory.SMALL) {
+      memory.reserve(lease, bytes);
+      changes = tables.readChanges(table, seen, bytes);
+    }
+    if (changes.isPresent()) {
+      send(ctx, changes.get().content(), seen.etag(), changes.get().deleted());
+    } else {
+      send(ctx, tables.read(table, Optional.empty()), null, null);
     }
   }
 
@@ -174,9 +202,12 @@ final class ValueRoutes {
         });
   }
 
-  private void send(Context ctx, Values.Content content) throws IOException {
+  private void send(
+      Context ctx, Values.Content content, @Nullable String base, @Nullable List<String> deleted)
+      throws IOException {
     Table table = content.table();
-    byte[] head = ValueJson.Content.head(ValueJson.TableRow.of(table, tables), table.etag());
+    byte[] head =
+        ValueJson.Content.head(ValueJson.TableRow.of(table, tables), table.etag(), base, deleted);
     ctx.contentType(ApiJson.TYPE);
     ctx.res().setContentLengthLong(head.length + content.json().size() + 1L);
     OutputStream out = new MinRate(System::nanoTime).of(ctx.res().getOutputStream());

@@ -16,13 +16,31 @@ public final class OpenStreams {
   /** The most streams of one application. The shares of others come on top. */
   public static final int MAX = 16;
 
-  private static final SharedLimit LIMIT = new SharedLimit(MAX, 4, 4);
+  /** The same for waiting watches of tables. It suffices for the tables of two MQTT bridges. */
+  public static final int MAX_WATCHES = 64;
+
+  private final String noun;
+  private final SharedLimit limit;
 
   /** The number of streams of each application that has any. Guarded by this object. */
   private final Map<String, Long> open = new HashMap<>();
 
   private final Map<Thread, Grant> writers = new ConcurrentHashMap<>();
   private volatile boolean closing;
+
+  public OpenStreams() {
+    this("stream", new SharedLimit(MAX, 4, 4));
+  }
+
+  private OpenStreams(String noun, SharedLimit limit) {
+    this.noun = noun;
+    this.limit = limit;
+  }
+
+  /** Returns separate places for watches, which give theirs up and ask again at each change. */
+  public static OpenStreams forWatches() {
+    return new OpenStreams("waiting watch", new SharedLimit(MAX_WATCHES, 16, 16));
+  }
 
   /**
    * Reserves a place for a stream.
@@ -33,11 +51,11 @@ public final class OpenStreams {
     if (closing) {
       throw new ApiException(ErrorCode.SHUTTING_DOWN, "the node is shutting down");
     }
-    if (!LIMIT.admits(grant.shareOwner(), open)) {
+    if (!limit.admits(grant.shareOwner(), open)) {
       throw new ApiException(
           ErrorCode.TOO_MANY_STREAMS,
-          "there is no room for another stream: %d are open, and '%s' has %d of them"
-              .formatted(count(), grant.name(), open.getOrDefault(grant.name(), 0L)));
+          "there is no room for another %s: %d are open, and '%s' has %d of them"
+              .formatted(noun, count(), grant.name(), open.getOrDefault(grant.name(), 0L)));
     }
     open.merge(grant.name(), 1L, Long::sum);
   }

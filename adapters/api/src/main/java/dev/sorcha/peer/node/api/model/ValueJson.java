@@ -67,8 +67,11 @@ public final class ValueJson {
    * @param complete whether the values are exactly those that the origin had at this version
    * @param confirmedAt the origin's time of the last message that this node has accepted
    * @param keys their number in the whole table, also if only one was requested
-   * @param values must be the last member
+   * @param base only if the response has changes: the etag of the table to which they apply
+   * @param deleted only with {@code base}: the keys to remove from that table
+   * @param values must be the last member. With {@code base}, it has only the keys to set
    */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Content(
       String schema,
       String topic,
@@ -78,10 +81,13 @@ public final class ValueJson {
       long confirmedAt,
       int keys,
       String etag,
+      @Nullable String base,
+      @Nullable List<String> deleted,
       Map<String, Data> values) {
 
     /** Returns the JSON up to the colon of {@code values}. An object and a brace must follow. */
-    public static byte[] head(TableRow row, String etag) {
+    public static byte[] head(
+        TableRow row, String etag, @Nullable String base, @Nullable List<String> deleted) {
       byte[] empty =
           ApiJson.bytes(
               new Content(
@@ -93,6 +99,8 @@ public final class ValueJson {
                   row.confirmedAt(),
                   row.keys(),
                   etag,
+                  base,
+                  deleted,
                   Map.of()));
       return Arrays.copyOf(empty, empty.length - "{}}".length());
     }

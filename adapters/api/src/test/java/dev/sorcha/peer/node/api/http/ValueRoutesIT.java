@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.node.api.ApiTestNode;
+import dev.sorcha.peer.node.api.RawHttp;
 import dev.sorcha.peer.node.api.auth.Grant;
 import dev.sorcha.peer.node.api.auth.TokenFile;
 import dev.sorcha.peer.node.api.service.BodyMemory;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -92,13 +94,13 @@ final class ValueRoutesIT {
   }
 
   private static byte[] envelope(String topic, long version, long base, String values) {
+    return envelope(new EnvelopeHeader(topic, 1, 1, 0, 0, 1, 0), version, base, values);
+  }
+
+  private static byte[] envelope(EnvelopeHeader header, long version, long base, String values) {
     var marks = new MessageMarks(0, version, base);
     var message = new MessageContent(ByteString.copyFromUtf8(values), Map.of(), marks);
-    return Envelope.seal(
-            "",
-            new EnvelopeHeader(topic, 1, 1, 0, 0, 1, 0),
-            List.of(new MessageBatch("", "", List.of(message))),
-            MILL)
+    return Envelope.seal("", header, List.of(new MessageBatch("", "", List.of(message))), MILL)
         .bytes();
   }
 
@@ -155,11 +157,82 @@ final class ValueRoutesIT {
     assertThat(client.get(path + "&wait=1").statusCode()).isEqualTo(304);
 
     var waiting = client.sendAsync(client.request(path + "&wait=60"), BodyHandlers.ofString());
-    await().until(() -> http.streams() == 1);
+    await().until(() -> http.watches() == 1);
     call("PUT", "/stock.eu", "{'values':{}}");
     call("PATCH", "/prices", "{'values':{'tea':'270'}}");
 
     assertThat(shown(json(waiting.get()), "values")).isEqualTo("{tea:270}");
+  }
+
+  @Test
+  void watcherThatAsksForChangesGetsOnlyThoseSinceItsEtag() throws Exception {
+    call("PUT", "/prices", "{'values':{'milk':'1','salt':'2','tea':'3'}}");
+    String etag = get("/prices").path("etag").asString();
+    call("PATCH", "/prices", "{'values':{'tea':'4','salt':null}}");
+    call("PUT", "/stock.eu", "{'values':{'milk':'9'}}");
+    call("PUT", "/prices", "{'values':{'jam':'5','milk':'1','tea':'4'}}");
+
+    JsonNode changes = get("/prices?changes=true&after=" + etag);
+
+    assertThat(shown(changes, "base", "keys", "deleted", "values"))
+        .isEqualTo(etag + " 3 [salt] {jam:5,tea:4}");
+    assertThat(changes.path("etag")).isEqualTo(get("/prices").path("etag"));
+    for (String whole : List.of("after=" + etag, "changes=true&after=forgotten", "changes=true")) {
+      assertThat(shown(get("/prices?" + whole), "base", "deleted", "values").strip())
+          .isEqualTo("{jam:5,milk:1,tea:4}");
+    }
+    assertThat(problem(call("PUT", "/prices", changes.toString()))).contains("base: unknown");
+  }
+
+  @Test
+  void largeChangeOfALargerTableComesAloneAndKeepsNoMemory() throws Exception {
+    call("PUT", "/prices", tableOf(3, BodyMemory.SMALL));
+    String etag = get("/prices").path("etag").asString();
+    call("PATCH", "/prices", tableOf(1, BodyMemory.SMALL + 1));
+
+    assertThat(get("/prices?changes=true&after=" + etag).path("values").propertyNames())
+        .containsExactly("0");
+    await().until(() -> memory.used() == 0);
+  }
+
+  @Test
+  void confirmationEndsOnlyTheWaitOfAWatcherThatNamesItsTime() throws Exception {
+    receive(5, 0, "{\"tea\":\"250\"}");
+    JsonNode first = get("/prices?origin=mill&after=none");
+    String etag = first.required("etag").asString();
+    String path = "/prices?origin=mill&after=" + etag;
+    String news = path + "&changes=true&confirmedAt=" + first.required("confirmedAt");
+    var waiting = client.sendAsync(client.request(news + "&wait=20"), BodyHandlers.ofString());
+    await().until(() -> http.watches() == 1);
+
+    node.deliver(
+        envelope(new EnvelopeHeader("prices", 1, 2, 0, 0, 7, 1), 5, 0, "{\"tea\":\"250\"}"));
+
+    assertThat(shown(json(waiting.get()), "confirmedAt", "etag", "base", "deleted", "values"))
+        .isEqualTo("7 %s %s [] {}", etag, etag);
+    assertThat(client.get(path + "&wait=0").statusCode()).isEqualTo(304);
+  }
+
+  @Test
+  void waitingWatchesHaveTheirOwnLimitAndLeaveTheStreamsToSubscribers() throws Exception {
+    List<RawHttp> open = new ArrayList<>();
+    try {
+      String watch = "GET /api/v1/values/prices?after=none&wait=60 HTTP/1.1";
+      while (open.size() < HttpApi.MAX_WATCHES) {
+        open.add(node.apis.begin(http, node.apis.token(), watch));
+      }
+      await().until(() -> http.watches() == HttpApi.MAX_WATCHES);
+      assertThat(problem(get("/prices?after=none"))).startsWith("429 TOO_MANY_STREAMS");
+
+      String stream = "GET /api/v1/messages/stream?subscriber=bridge&topics=orders HTTP/1.1";
+      open.add(node.apis.begin(http, node.apis.token(), stream));
+
+      assertThat(open.getLast().lineFrom("HTTP/1.1")).contains("200");
+    } finally {
+      for (RawHttp request : open) {
+        request.close();
+      }
+    }
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.topics.order.Origin;
 import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.values.Entry;
 import dev.sorcha.peer.node.values.Table;
+import dev.sorcha.peer.node.values.TableChanges;
 import dev.sorcha.peer.node.values.TableId;
 import dev.sorcha.peer.node.values.ValueRule;
 import dev.sorcha.peer.node.values.Values;
@@ -30,9 +31,6 @@ import java.util.stream.Collectors;
  * caller checks rights. A method that takes a topic fails with BAD_TOPIC or VALUES_OFF first.
  */
 public final class ValueTables {
-
-  /** The etag of a table that this node does not have. */
-  public static final String NO_ETAG = "none";
 
   public static final int PAGE_TABLES = 500;
 
@@ -123,18 +121,19 @@ public final class ValueTables {
     return find(topic, origin).orElseThrow(() -> unknown(topic, origin));
   }
 
-  /** Returns the present etag of a table, or {@link #NO_ETAG}. */
-  public String etag(String topic, Optional<String> origin) {
-    return find(topic, origin).map(Table::etag).orElse(NO_ETAG);
+  /** Whether a watcher has the present state of a table. */
+  public boolean isCurrent(String topic, Optional<String> origin, SeenTable known) {
+    return known.matches(find(topic, origin));
   }
 
-  /** Waits until a table has another {@link #etag}, and returns false after the timeout. */
-  public boolean awaitOther(String topic, Optional<String> origin, String etag, Duration timeout)
+  /** Waits until a table differs from the known one, and returns false after the timeout. */
+  public boolean awaitOther(
+      String topic, Optional<String> origin, SeenTable known, Duration timeout)
       throws InterruptedException {
     Values keeper = keeperOf(topic);
     long deadline = System.nanoTime() + timeout.toNanos();
     for (long seen = keeper.changeCount();
-        etag(topic, origin).equals(etag);
+        isCurrent(topic, origin, known);
         seen = keeper.changeCount()) {
       long left = deadline - System.nanoTime();
       if (left <= 0 || !keeper.awaitChange(seen, left)) {
@@ -156,6 +155,12 @@ public final class ValueTables {
     Optional<ByteString> bytes = checked(() -> key.map(Entry::keyOf));
     return Backend.read(() -> bytes.isPresent() ? keeper.read(id, bytes.get()) : keeper.read(id))
         .orElseThrow(() -> unknown(id.topic(), Optional.of(id.origin().hex())));
+  }
+
+  /** See {@link Values#readChanges}. The result may be newer than the given table. */
+  public Optional<TableChanges> readChanges(Table table, SeenTable known, long maxBytes) {
+    Values keeper = keeperOf(table.id().topic());
+    return Backend.read(() -> keeper.readChanges(table.id(), known.etag(), maxBytes));
   }
 
   private Optional<Table> find(String topic, Optional<String> origin) {
