@@ -61,7 +61,7 @@ final class LostLinksTest {
   private Instant now = START;
   private long numbers;
 
-  /** The node that only REST reaches; 0 if there is none. Its streams die. */
+  /** The node that only REST reaches; 0 if there is none. Its streams over HTTP/2 die. */
   private int blocked;
 
   /** Handlers of the answers to calls. */
@@ -160,11 +160,13 @@ final class LostLinksTest {
     final LinkId id = new LinkId(++numbers);
     final Instant born = now;
     final List<Node> ends;
+    final Protocol transport;
     final List<Instant> arrived = new ArrayList<>(List.of(now, now));
     final List<Boolean> up = new ArrayList<>(List.of(true, true));
     boolean dead;
 
-    Stream(Node dialler, Node other) {
+    Stream(Node dialler, Node other, Protocol transport) {
+      this.transport = transport;
       ends = List.of(dialler, other);
       streams.add(this);
     }
@@ -310,21 +312,19 @@ final class LostLinksTest {
 
     private void dials(Effect.Dial dial) {
       Optional<Node> other = reaches(dial.address());
-      if (other.isPresent() && blocks(other.get())) {
-        // The nodes decline upgrades, as earlier releases do.
-        boolean isRest = dial.transport() == Protocol.REST;
+      Protocol passes =
+          other.filter(this::blocks).isPresent() ? Protocol.REST : Protocol.GRPC_STREAM;
+      if (passes == Protocol.REST && dial.transport() != passes) {
         happens(
-            isRest && !dial.opensLink()
-                ? new Input.DialAnswered(dial.address(), Protocol.REST, peer(other.get().number))
-                : new Input.DialFailed(
-                    dial.address(),
-                    dial.transport(),
-                    isRest ? DialStage.TALK : DialStage.HANDSHAKE,
-                    Optional.empty(),
-                    new Failure(isRest ? Failure.Kind.UNIMPLEMENTED : Failure.Kind.TIMED_OUT, "")));
+            new Input.DialFailed(
+                dial.address(),
+                dial.transport(),
+                DialStage.HANDSHAKE,
+                Optional.empty(),
+                new Failure(Failure.Kind.TIMED_OUT, "")));
         return;
       }
-      if (other.isEmpty() || dial.transport() != Protocol.GRPC_STREAM) {
+      if (other.isEmpty() || dial.transport() != passes || !dial.opensLink()) {
         happens(
             new Input.DialFailed(
                 dial.address(),
@@ -334,13 +334,15 @@ final class LostLinksTest {
                 new Failure(Failure.Kind.NOT_LISTENING, "")));
         return;
       }
-      Stream stream = new Stream(this, other.get());
+      Stream stream = new Stream(this, other.get(), passes);
       other.get().linked(stream, number, Direction.INBOUND, Optional.empty());
       linked(stream, other.get().number, Direction.OUTBOUND, Optional.of(dial.address()));
     }
 
     private void linked(Stream stream, int with, Direction direction, Optional<PeerAddress> at) {
-      happens(new Input.LinkUp(stream.id, peer(with), address(with).host(), direction, at));
+      happens(
+          new Input.LinkUp(
+              stream.id, peer(with), address(with).host(), direction, at, stream.transport));
     }
 
     private boolean blocks(Node other) {
