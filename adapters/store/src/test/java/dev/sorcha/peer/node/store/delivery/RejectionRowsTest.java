@@ -226,14 +226,13 @@ final class RejectionRowsTest {
   void validatorOfAnotherApplicationKeepsItsShareOfVerdicts() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       open.subscribe("shop", 0).join();
-      open.subscribe("billing", 0).join();
+      open.subscribe("audit", 0).join();
+      open.store.subscribers().open(new ShareOwner("erp", false), "billing", 0, 0, "").join();
       add(open, 1, RejectionRows.MAX_BYTES / 2, Cause.DELIBERATE);
+      Rejection same = rejection("audit", 1, new TxId(0, 1, 0, 0), 1);
       Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);
-      var erp = new ShareOwner("erp", false);
 
-      open.store.subscribers().open(erp, "billing", 0, 0, "other.topics").join();
-      assertThat(open.store.rejections().add(other, List.of(), Cause.DELIBERATE).join()).isFalse();
-      open.store.subscribers().open(erp, "billing", 0, 0, "").join();
+      assertThat(open.store.rejections().add(same, List.of(), Cause.DELIBERATE).join()).isFalse();
       assertThat(open.store.rejections().add(other, List.of(), Cause.DELIBERATE).join()).isTrue();
     }
   }
