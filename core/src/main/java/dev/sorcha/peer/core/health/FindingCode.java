@@ -678,10 +678,10 @@ public enum FindingCode {
       Duration.ZERO,
       "Messages could not be recovered from a leaf",
       "A leaf has published or received messages that neither this node nor a linked member has."
-          + " They exceed 1 MiB, or the leaf has"
-          + " pruned them, has given them up as dead letters, or may no longer publish in their"
-          + " topic. Or they are so old that this node cannot tell whether it has had them. The"
-          + " finding ends when they arrive, or after a day.",
+          + " They are too large for a leaf to return, or the leaf has pruned them, has given them"
+          + " up as dead letters, or may no longer publish in their topic. Or they are so old that"
+          + " this node cannot tell whether it has had them. The finding ends when they arrive, or"
+          + " after a day.",
       "connect a member that has them, or import its export. Otherwise, give the leaf its right"
           + " back, or retry its dead letters",
       List.of()),
