@@ -31,7 +31,7 @@ record BridgeCertificates(Path folder) {
       issue pkcs1 ca extendedKeyUsage=clientAuth
       issue pkcs8 ca extendedKeyUsage=clientAuth
       issue ed25519 ca extendedKeyUsage=clientAuth
-      issue expired ca extendedKeyUsage=clientAuth -1
+      issue expired ca extendedKeyUsage=clientAuth 0
       issue sec1 intermediate extendedKeyUsage=clientAuth
       cat sec1.crt intermediate.crt >chain.crt
       cat intermediate.crt sec1.crt >reversed.crt
