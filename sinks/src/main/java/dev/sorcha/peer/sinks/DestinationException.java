@@ -13,7 +13,7 @@ final class DestinationException extends IOException {
     REFUSED,
     /** One of the transactions exceeds a limit, which says nothing about the others. */
     UNFIT,
-    /** The connection ended at the only transaction of this write, which may be a refusal. */
+    /** A transaction failed, or its connection ended, without a reason. It may be a refusal. */
     CLOSED,
     /** The destination wants no more transactions. */
     GONE

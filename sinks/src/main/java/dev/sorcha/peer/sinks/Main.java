@@ -10,6 +10,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,12 @@ final class Main {
   private static final String HELP =
       "usage: sorcha-peer-sink FILE    runs the sink or MQTT bridge that FILE describes (see"
           + " docs/develop/sinks.md)";
+
+  /** A route or mirror, which has its own thread. */
+  @FunctionalInterface
+  private interface BridgePart {
+    void run() throws ConfigException;
+  }
 
   private Main() {}
 
@@ -66,7 +74,7 @@ final class Main {
                         settings.reading(client, client.subscriber(name)),
                         settings.terms(),
                         opener.get(),
-                        settings.rejectionPolicy(client, opener.get()),
+                        settings.rejectionPolicy(client),
                         secrets));
         List<MqttImporter> importers = settings.importers(client, secrets);
         List<MqttMirror> mirrors = settings.mirrors(client, secrets);
@@ -79,9 +87,10 @@ final class Main {
               mirrors.forEach(MqttMirror::stop);
             };
         stopAtExit(stop, ended);
+        AtomicReference<@Nullable ConfigException> mistake = new AtomicReference<>();
         try (ExecutorService routes = Executors.newCachedThreadPool()) {
-          importers.forEach(routes::execute);
-          mirrors.forEach(routes::execute);
+          importers.forEach(each -> routes.execute(() -> runPart(each::run, mistake, stop)));
+          mirrors.forEach(each -> routes.execute(() -> runPart(each::run, mistake, stop)));
           if (forwarder.isPresent()) {
             log.info("connecting to the node as subscriber '{}'", name);
             try {
@@ -90,6 +99,10 @@ final class Main {
               stop.run();
             }
           }
+        }
+        ConfigException found = mistake.get();
+        if (found != null) {
+          throw found;
         }
       }
       return 0;
@@ -104,6 +117,17 @@ final class Main {
       return REFUSED;
     } finally {
       ended.countDown();
+    }
+  }
+
+  /** A mistake that one part finds ends all of them. */
+  private static void runPart(
+      BridgePart part, AtomicReference<@Nullable ConfigException> mistake, Runnable stop) {
+    try {
+      part.run();
+    } catch (ConfigException found) {
+      mistake.set(found);
+      stop.run();
     }
   }
 

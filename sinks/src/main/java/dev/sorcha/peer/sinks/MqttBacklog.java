@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * outlives the route's connections, because a broker sends only some of them again.
  *
  * <p>Invariant: a message leaves only if the route has finished it, if the broker has a copy, or if
- * it is counted as skipped.
+ * it is counted as skipped. One entry takes the place of each run that it had no room for.
  */
 final class MqttBacklog {
 
@@ -161,14 +161,27 @@ final class MqttBacklog {
   synchronized void keep(MqttArrival arrival) {
     if (waitingBytes < KEPT_BYTES) {
       append(arrival.withoutPacketId());
-    } else {
-      report.onSkipped(arrival, Skip.OVERFLOW);
+      return;
+    }
+    count(arrival, Skip.OVERFLOW);
+    boolean isMissed =
+        arrival.kind() != Kind.ECHO
+            && arrival.kind() != Kind.FORMER_FILTER
+            && arrival.kind() != Kind.STORED;
+    if (isMissed && waiting.getLast().kind() != Kind.OVERFLOW) {
+      append(arrival.asOverflow());
+    }
+  }
+
+  private void count(MqttArrival arrival, Skip reason) {
+    if (arrival.kind() != Kind.OVERFLOW) {
+      report.onSkipped(arrival, reason);
     }
   }
 
   /** Counts what is left when the route ends. */
   synchronized void discard() {
-    waiting.forEach(each -> report.onSkipped(each, Skip.STOPPED));
+    waiting.forEach(each -> count(each, Skip.STOPPED));
     waiting.clear();
     waitingBytes = 0;
   }

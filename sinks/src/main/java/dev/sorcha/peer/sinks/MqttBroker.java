@@ -11,11 +11,15 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.message.auth.Mqtt5SimpleAuth;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5ConnectBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
+import dev.sorcha.peer.sinks.Settings.ConfigException;
 import io.reactivex.schedulers.Schedulers;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +30,7 @@ import javax.net.ssl.TrustManagerFactory;
  * or resends by itself. All callbacks run on the one thread that serves the sockets.
  *
  * @param authorities empty for those of the Java runtime
+ * @param trialPrefix for the {@link MqttIdTrial}; empty if the bridge has only one connection
  */
 record MqttBroker(
     String host,
@@ -34,7 +39,30 @@ record MqttBroker(
     Optional<TrustManagerFactory> authorities,
     Optional<ClientCertificate> certificate,
     Optional<String> username,
-    Optional<String> password) {
+    Optional<String> password,
+    Optional<String> trialPrefix) {
+
+  /** A connection that did not come about. */
+  static final class ConnectFailure extends IOException {
+
+    private final boolean isRefusal;
+
+    private ConnectFailure(String message, boolean isRefusal) {
+      super(message);
+      this.isRefusal = isRefusal;
+    }
+
+    /** Whether the broker has refused this login or client ID, and not just for the moment. */
+    boolean isRefusal() {
+      return isRefusal;
+    }
+  }
+
+  private static final Set<Mqtt5ConnAckReasonCode> TEMPORARY =
+      Set.of(
+          Mqtt5ConnAckReasonCode.SERVER_UNAVAILABLE,
+          Mqtt5ConnAckReasonCode.SERVER_BUSY,
+          Mqtt5ConnAckReasonCode.CONNECTION_RATE_EXCEEDED);
 
   /**
    * A connection ends after twice this time without a packet. That must outlast the two minutes for
@@ -76,13 +104,28 @@ record MqttBroker(
     return builder;
   }
 
-  /** Connects, within the library's time limits for the socket, TLS and the broker's response. */
+  /**
+   * Connects once it is certain that this displaces no other connection of the bridge. That is
+   * tried each time, because the broker may have restarted with other settings.
+   */
   Mqtt5ConnAck connect(Mqtt5AsyncClient client, Mqtt5ConnectBuilder request)
-      throws IOException, InterruptedException {
+      throws IOException, InterruptedException, ConfigException {
+    if (trialPrefix.isPresent()) {
+      MqttIdTrial.run(this, trialPrefix.get());
+    }
+    return connectAtOnce(client, request);
+  }
+
+  /** Connects, within the library's time limits for the socket, TLS and the broker's response. */
+  Mqtt5ConnAck connectAtOnce(Mqtt5AsyncClient client, Mqtt5ConnectBuilder request)
+      throws ConnectFailure, InterruptedException {
     try {
       return client.connect(request.keepAlive(KEEP_ALIVE_SECONDS).build()).get();
     } catch (ExecutionException failed) {
-      throw new IOException("cannot connect to " + this + ": " + reason(failed) + hint(failed));
+      throw new ConnectFailure(
+          "cannot connect to " + this + ": " + reason(failed) + hint(failed),
+          failed.getCause() instanceof Mqtt5ConnAckException answer
+              && !TEMPORARY.contains(answer.getMqttMessage().getReasonCode()));
     }
   }
 
@@ -100,10 +143,8 @@ record MqttBroker(
         : " (if the broker requires a client certificate, set mqtt.certificate)";
   }
 
-  /** Sends what is queued and ends the connection, if it is still open. */
-  static void disconnect(Mqtt5AsyncClient client, Runnable afterRequest) {
-    var ended = client.disconnect();
-    afterRequest.run();
+  /** Waits for a disconnection, which fails if the connection has ended before. */
+  static void awaitEnd(CompletableFuture<Void> ended) {
     ended
         .exceptionally(_ -> null)
         .completeOnTimeout(null, DISCONNECT_SECONDS, TimeUnit.SECONDS)

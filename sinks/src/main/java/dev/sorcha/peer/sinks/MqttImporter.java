@@ -6,6 +6,7 @@ import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.sinks.MqttReport.Skip;
+import dev.sorcha.peer.sinks.Settings.ConfigException;
 import dev.sorcha.peer.sinks.packets.MqttArrival;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * keeps the messages for the next attempt, and the backlog those that the broker cannot keep. When
  * the connection ends or the route stops, it first stores its backlog.
  */
-final class MqttImporter implements Runnable {
+final class MqttImporter {
 
   /** Header with the topic that a message had at the broker. */
   static final String NAME_HEADER = "mqtt-topic";
@@ -47,7 +48,7 @@ final class MqttImporter implements Runnable {
   /** At the stop, the time for which it reads what the broker had already sent. */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(5);
 
-  /** How often a route asks whether the node still owns its table. */
+  /** How often a route asks whether the node still owns its table, and settles its doubts. */
   private static final Duration TABLE_CHECKS = Duration.ofSeconds(5);
 
   /** A route whose settings are valid. */
@@ -75,7 +76,10 @@ final class MqttImporter implements Runnable {
     /** A marker takes its place, because no header can have its topic. */
     record Marked(CompletableFuture<?> receipt, String detail) implements Step {}
 
-    record StoredBefore() implements Step {}
+    /** A marker tells of messages that were counted when they were dropped. */
+    record Gap(CompletableFuture<?> receipt) implements Step {}
+
+    record Nothing() implements Step {}
   }
 
   private final Route route;
@@ -104,9 +108,8 @@ final class MqttImporter implements Runnable {
     return report;
   }
 
-  /** Runs until {@link #stop}. */
-  @Override
-  public void run() {
+  /** Runs until {@link #stop}, or until the broker turns out not to suit the bridge's settings. */
+  void run() throws ConfigException {
     try {
       transferUntilStopped();
     } catch (IOException | RuntimeException failure) {
@@ -124,7 +127,7 @@ final class MqttImporter implements Runnable {
     backoff.stop();
   }
 
-  private void transferUntilStopped() throws IOException, InterruptedException {
+  private void transferUntilStopped() throws IOException, InterruptedException, ConfigException {
     while (!backoff.isStopped()) {
       try (MqttSession session = connect()) {
         transfer(session);
@@ -146,10 +149,10 @@ final class MqttImporter implements Runnable {
     storeBacklog(_ -> {});
   }
 
-  private MqttSession connect() throws IOException, InterruptedException {
+  private MqttSession connect() throws IOException, InterruptedException, ConfigException {
     try {
       return new MqttSession(broker, route, backlog, report);
-    } catch (IOException unreachable) {
+    } catch (IOException | ConfigException unreachable) {
       storeBacklog(_ -> {});
       throw unreachable;
     }
@@ -157,18 +160,26 @@ final class MqttImporter implements Runnable {
 
   private void transfer(MqttSession session) throws IOException, InterruptedException {
     long nextCheck = System.nanoTime();
+    OvertakingKeys overtaking = new OvertakingKeys();
+    boolean needsRetained = true;
     while (!backoff.isStopped()) {
       List<MqttArrival> batch = backlog.awaitBatch(route.linger());
       boolean catchesUp = batch.size() == backlog.size();
       publish(batch, session::acknowledge);
       session.requireUsable();
-      if (route.mode() == Mode.TABLE && System.nanoTime() - nextCheck >= 0) {
-        checkTable(session);
-        nextCheck = System.nanoTime() + TABLE_CHECKS.toNanos();
-      }
-      if (route.mode() == Mode.TABLE && catchesUp) {
-        // Not earlier, or each attempt at a node that refuses would add them all to the queue.
-        session.askForRetainedOnce();
+      if (route.mode() == Mode.TABLE) {
+        batch.forEach(overtaking::onArrival);
+        if (System.nanoTime() - nextCheck >= 0) {
+          boolean wasAway = checkTable();
+          needsRetained |= wasAway || overtaking.isInDoubt();
+          nextCheck = System.nanoTime() + TABLE_CHECKS.toNanos();
+        }
+        if (needsRetained && catchesUp) {
+          // Not earlier, or each attempt at a node that refuses would add them all to the queue.
+          session.askForRetained();
+          overtaking.onAsked();
+          needsRetained = false;
+        }
       }
       if (session.isSubscribed() && !session.hasEnded()) {
         backoff
@@ -184,17 +195,16 @@ final class MqttImporter implements Runnable {
   /**
    * A restore sets the table back, so the route must fetch the retained messages again, even if no
    * device has published meanwhile. The pause fails this check, which leads to a new connection.
+   *
+   * @return whether the node was away, so that a script may have ended a pause between two attempts
    */
-  private void checkTable(MqttSession session) throws IOException, InterruptedException {
+  private boolean checkTable() throws IOException, InterruptedException {
     long start = System.nanoTime();
     Optional<PeerException> refusal = await(table.check());
     if (refusal.isPresent()) {
       throw refusal.get();
     }
-    if (System.nanoTime() - start >= TABLE_CHECKS.toNanos()) {
-      // The node was away, and a script may have ended a pause between two attempts.
-      session.forgetRetained();
-    }
+    return System.nanoTime() - start >= TABLE_CHECKS.toNanos();
   }
 
   /** Stores what has gathered, and then what the broker sends until it has closed its socket. */
@@ -272,7 +282,10 @@ final class MqttImporter implements Runnable {
       }
       case FORMER_FILTER -> new Step.Skipped(Skip.FORMER_FILTER);
       case ECHO -> new Step.Skipped(Skip.LOOP);
-      case STORED -> new Step.StoredBefore();
+      case STORED -> new Step.Nothing();
+      // A table gets its values from the retained messages of the next connection.
+      case OVERFLOW ->
+          route.mode() == Mode.TABLE ? new Step.Nothing() : new Step.Gap(publishMarker(message));
     };
   }
 
@@ -333,7 +346,8 @@ final class MqttImporter implements Runnable {
         requireStored(receipt);
         report.onUnfit(message, Skip.UNFIT_TOPIC, detail);
       }
-      case Step.StoredBefore _ -> {}
+      case Step.Gap(var receipt) -> requireStored(receipt);
+      case Step.Nothing _ -> {}
     }
     return true;
   }

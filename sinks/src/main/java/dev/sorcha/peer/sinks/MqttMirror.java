@@ -15,12 +15,14 @@ import dev.sorcha.peer.client.ValueTable;
 import dev.sorcha.peer.client.Values;
 import dev.sorcha.peer.sinks.DestinationException.Kind;
 import dev.sorcha.peer.sinks.RetainedKeys.Change;
+import dev.sorcha.peer.sinks.Settings.ConfigException;
 import dev.sorcha.peer.sinks.packets.MqttArrival;
 import dev.sorcha.peer.sinks.packets.MqttChannel;
 import dev.sorcha.peer.sinks.packets.MqttLoopMark;
 import dev.sorcha.peer.sinks.packets.MqttPropertyFilter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -30,10 +32,11 @@ import org.slf4j.LoggerFactory;
  * Keeps the keys of a table as retained messages at an MQTT broker, below a prefix. {@link
  * RetainedKeys} decides what is due.
  *
- * <p>It saves nothing. To find what it has left at the broker, it subscribes to its own prefix.
- * While the node is away, it goes on with the last table that it has read.
+ * <p>It saves nothing. To find what it has left at the broker, it subscribes to its own prefix. It
+ * also reads back what it has published, and what another client has published over it. While the
+ * node is away, it goes on with the last table that it has read.
  */
-final class MqttMirror implements Runnable {
+final class MqttMirror {
 
   private static final Logger LOG = LoggerFactory.getLogger(MqttMirror.class);
 
@@ -44,10 +47,13 @@ final class MqttMirror implements Runnable {
   private static final int MAX_PACKET_BYTES = 2 << 20;
 
   private static final long IDLE_MILLIS = 1_000;
-  private static final Duration REPORTS = Duration.ofMinutes(1);
 
-  /** A guess. It is long because a refusal may cost the connection, and so a write of all keys. */
-  private static final Duration RETRY_OF_REFUSED = Duration.ofMinutes(5);
+  /**
+   * How often it retries refused keys and reads all others back, which a broker may have let
+   * expire. It is a guess, and long because a refusal may cost the connection, and so a write of
+   * all keys.
+   */
+  private static final Duration REVIEWS = Duration.ofMinutes(5);
 
   /**
    * A mirror whose settings are valid.
@@ -62,17 +68,17 @@ final class MqttMirror implements Runnable {
   private final MqttBroker broker;
   private final Values values;
   private final Secrets secrets;
-  private final RetainedKeys keys = new RetainedKeys(this::onLeftOut);
+  private final KeyWarning leftOut = new KeyWarning("left out {} keys of the table {}, such as {}");
+  private final KeyWarning repeated =
+      new KeyWarning("the broker differed from the table in {} keys of {}, such as {}");
+  private final RetainedKeys keys = new RetainedKeys(leftOut::add, repeated::add);
   private final Backoff brokerBackoff = new Backoff();
   private final Backoff nodeBackoff = new Backoff();
 
   /** Whether the last table was complete. Only the watch uses it. */
   private Optional<Boolean> wasComplete = Optional.empty();
 
-  private long refusedRetried = System.nanoTime();
-  private long nextReport = System.nanoTime();
-  private long leftOut;
-  private String firstLeftOut = "";
+  private long reviewed = System.nanoTime();
 
   MqttMirror(Target target, MqttBroker broker, Values values, Secrets secrets) {
     this.target = target;
@@ -81,9 +87,8 @@ final class MqttMirror implements Runnable {
     this.secrets = secrets;
   }
 
-  /** Runs until {@link #stop}. */
-  @Override
-  public void run() {
+  /** Runs until {@link #stop}, or until the broker turns out not to suit the bridge's settings. */
+  void run() throws ConfigException {
     LOG.info("waiting for the node to have the table {}", target.name());
     Thread reader = Thread.startVirtualThread(this::watchUntilStopped);
     try {
@@ -145,7 +150,7 @@ final class MqttMirror implements Runnable {
     keys.onTable(table.values(), table.complete());
   }
 
-  private void connectAndPublish() throws IOException, InterruptedException {
+  private void connectAndPublish() throws IOException, InterruptedException, ConfigException {
     Mqtt5AsyncClient client =
         broker
             .client(target.clientId())
@@ -164,6 +169,7 @@ final class MqttMirror implements Runnable {
           publisher.limits().getMaximumPacketSize()
               - OVERHEAD_BYTES
               - target.prefix().getBytes(UTF_8).length);
+      client.publishes(MqttGlobalPublishFilter.ALL, this::onMessage);
       if (publisher.limits().isWildcardSubscriptionAvailable()) {
         subscribe(client);
       } else {
@@ -175,17 +181,16 @@ final class MqttMirror implements Runnable {
 
   /**
    * It asks for QoS 0, because Mosquitto 2.0.11 would exceed the Receive Maximum. It does without
-   * No Local, because some brokers then leave out the client's own retained messages.
+   * No Local, because some brokers then leave out the client's own retained messages. Without
+   * Retain As Published, the retain flag tells a stored message from a live one.
    */
   private void subscribe(Mqtt5AsyncClient client) {
-    client.publishes(MqttGlobalPublishFilter.ALL, this::onMessage);
     var _ =
         client
             .subscribe(
                 Mqtt5Subscribe.builder()
                     .topicFilter(target.prefix() + "#")
                     .qos(MqttQos.AT_MOST_ONCE)
-                    .retainAsPublished(true)
                     .build())
             .whenComplete((_, failure) -> {
               if (failure == null) {
@@ -207,32 +212,39 @@ final class MqttMirror implements Runnable {
 
   private void onMessage(Mqtt5Publish message) {
     String topic = message.getTopic().toString();
-    if (message.isRetain() && topic.startsWith(target.prefix())) {
-      byte[] payload = message.getPayloadAsBytes();
-      keys.onRetained(
-          topic.substring(target.prefix().length()),
-          payload.length > 0
-              && message.getUserProperties().asList().contains(owner(topic, payload)));
+    if (!topic.startsWith(target.prefix())) {
+      return;
+    }
+    String key = topic.substring(target.prefix().length());
+    byte[] payload = message.getPayloadAsBytes();
+    boolean isOwn = message.getUserProperties().asList().contains(owner(topic, payload));
+    if (message.isRetain()) {
+      keys.onRetained(key, payload, isOwn && payload.length > 0);
+    } else if (!isOwn) {
+      keys.onForeignMessage(key);
     }
   }
 
   private void publishWhileConnected(Mqtt5AsyncClient client, MqttPublisher publisher)
       throws IOException, InterruptedException {
+    MqttReadBack readBack = new MqttReadBack(client, target.prefix(), keys);
     while (!brokerBackoff.isStopped()) {
       if (!client.getState().isConnected()) {
         throw new IOException("lost the connection to " + broker);
       }
-      if (System.nanoTime() - refusedRetried >= RETRY_OF_REFUSED.toNanos()) {
-        refusedRetried = System.nanoTime();
-        keys.retryRefused();
+      if (System.nanoTime() - reviewed >= REVIEWS.toNanos()) {
+        reviewed = System.nanoTime();
+        keys.review();
       }
       List<Change> batch = keys.take(IDLE_MILLIS);
-      if (batch.isEmpty()) {
-        onIdle(client);
-      } else {
+      if (!batch.isEmpty()) {
         publish(batch, publisher);
       }
-      reportLeftOut();
+      if (!readBack.checkNext() && batch.isEmpty()) {
+        onIdle(client);
+      }
+      leftOut.logIfDue(target.name());
+      repeated.logIfDue(target.name());
     }
   }
 
@@ -245,30 +257,41 @@ final class MqttMirror implements Runnable {
 
   private void publish(List<Change> batch, MqttPublisher publisher)
       throws IOException, InterruptedException {
+    // Reading back makes up for the acknowledgements that a broker with only QoS 0 does not send.
+    MqttQos qos =
+        publisher.limits().getMaximumQos() == MqttQos.AT_MOST_ONCE
+            ? MqttQos.AT_MOST_ONCE
+            : MqttQos.AT_LEAST_ONCE;
+    List<Change> rest = new ArrayList<>(batch);
     try {
-      publisher.publish(batch.stream().map(this::packet).toList());
-      keys.onPublished(batch);
+      publisher.publish(
+          batch.stream().map(change -> packet(change, qos)).toList(),
+          index -> {
+            keys.onPublished(batch.get(index));
+            rest.remove(batch.get(index));
+          });
+      keys.onPostponed(rest);
     } catch (DestinationException failure) {
       if (failure.kind() == Kind.OUTAGE) {
-        keys.onFailed(batch);
+        keys.onFailed(rest);
         throw failure;
       } else if (batch.size() > 1) {
-        keys.onFailed(batch);
+        keys.onFailed(rest);
       } else {
         keys.onRefused(batch.getFirst().key(), secrets.describe(failure));
         var _ = brokerBackoff.reset();
       }
     } catch (IOException | RuntimeException failure) {
-      keys.onFailed(batch);
+      keys.onFailed(rest);
       throw failure;
     }
   }
 
-  private Mqtt5Publish packet(Change change) {
+  private Mqtt5Publish packet(Change change, MqttQos qos) {
     String topic = target.prefix() + change.key();
     return Mqtt5Publish.builder()
         .topic(topic)
-        .qos(MqttQos.AT_LEAST_ONCE)
+        .qos(qos)
         .retain(true)
         .payload(change.payload())
         .userProperties(
@@ -288,19 +311,35 @@ final class MqttMirror implements Runnable {
         "%s:%08x".formatted(target.subscriber(), MqttArrival.checksum(topic, payload)));
   }
 
-  private void onLeftOut(String key, String reason) {
-    if (leftOut++ == 0) {
-      firstLeftOut = MqttReport.nameOf(key) + ": " + reason;
-    }
-  }
+  /** A warning about keys, which is logged at most once in a minute. */
+  private static final class KeyWarning {
 
-  /** Logs at most one line in a minute. */
-  private void reportLeftOut() {
-    if (leftOut > 0 && System.nanoTime() - nextReport >= 0) {
-      LOG.warn(
-          "left out {} keys of the table {}, such as {}", leftOut, target.name(), firstLeftOut);
-      leftOut = 0;
-      nextReport = System.nanoTime() + REPORTS.toNanos();
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private final String format;
+    private long next = System.nanoTime();
+    private long count;
+    private String first = "";
+
+    /**
+     * @param format has places for the count, the table and the first key
+     */
+    KeyWarning(String format) {
+      this.format = format;
+    }
+
+    void add(String key, String reason) {
+      if (count++ == 0) {
+        first = MqttReport.nameOf(key) + ": " + reason;
+      }
+    }
+
+    void logIfDue(String table) {
+      if (count > 0 && System.nanoTime() - next >= 0) {
+        LOG.warn(format, count, table, first);
+        count = 0;
+        next = System.nanoTime() + INTERVAL.toNanos();
+      }
     }
   }
 }

@@ -7,6 +7,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import com.hivemq.client.mqtt.mqtt5.lifecycle.Mqtt5ClientConnectedContext;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
+import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5ConnectBuilder;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5Subscribe;
@@ -14,6 +15,7 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAck;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.suback.Mqtt5SubAckReasonCode;
 import dev.sorcha.peer.sinks.MqttImporter.Mode;
 import dev.sorcha.peer.sinks.MqttImporter.Route;
+import dev.sorcha.peer.sinks.Settings.ConfigException;
 import dev.sorcha.peer.sinks.packets.MqttArrival;
 import dev.sorcha.peer.sinks.packets.MqttChannel;
 import java.io.IOException;
@@ -67,12 +69,11 @@ final class MqttSession implements AutoCloseable {
   private volatile Phase phase = Phase.OPEN;
   private volatile boolean isLasting;
   private boolean isDisconnecting;
-  private boolean hasAskedForRetained;
   private Optional<String> failure = Optional.empty();
 
   /** Connects and asks for the subscriptions, whose confirmation may come behind a backlog. */
   MqttSession(MqttBroker broker, Route route, MqttBacklog backlog, MqttReport report)
-      throws IOException, InterruptedException {
+      throws IOException, InterruptedException, ConfigException {
     this.broker = broker;
     this.route = route;
     this.backlog = backlog;
@@ -84,17 +85,19 @@ final class MqttSession implements AutoCloseable {
             .addConnectedListener(this::onConnected)
             .addDisconnectedListener(context -> onDisconnected(context.getCause()))
             .buildAsync();
-    var _ =
-        broker.connect(
-            client,
-            Mqtt5Connect.builder()
-                .cleanStart(false)
-                .noSessionExpiry()
-                .restrictions()
-                .receiveMaximum(RECEIVE_MAXIMUM)
-                .maximumPacketSize(MAX_PACKET_BYTES)
-                .applyRestrictions());
+    var _ = broker.connect(client, request());
     route.filters().forEach(filter -> subscribe(filter, Mqtt5RetainHandling.DO_NOT_SEND));
+  }
+
+  /** Returns the request that resumes a session, and keeps it afterwards. */
+  static Mqtt5ConnectBuilder request() {
+    return Mqtt5Connect.builder()
+        .cleanStart(false)
+        .noSessionExpiry()
+        .restrictions()
+        .receiveMaximum(RECEIVE_MAXIMUM)
+        .maximumPacketSize(MAX_PACKET_BYTES)
+        .applyRestrictions();
   }
 
   private void onConnected(MqttClientConnectedContext context) {
@@ -130,16 +133,8 @@ final class MqttSession implements AutoCloseable {
   }
 
   /** Repeats the subscriptions, so that the broker sends the messages that it retains now. */
-  void askForRetainedOnce() {
-    if (!hasAskedForRetained) {
-      hasAskedForRetained = true;
-      route.filters().forEach(filter -> subscribe(filter, Mqtt5RetainHandling.SEND));
-    }
-  }
-
-  /** Lets {@link #askForRetainedOnce} ask once more. */
-  void forgetRetained() {
-    hasAskedForRetained = false;
+  void askForRetained() {
+    route.filters().forEach(filter -> subscribe(filter, Mqtt5RetainHandling.SEND));
   }
 
   /** Each filter has its own request, because a request has only one subscription identifier. */

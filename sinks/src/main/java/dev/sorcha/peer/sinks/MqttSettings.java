@@ -78,8 +78,9 @@ record MqttSettings(
       throw new ConfigException("mqtt.to-broker", "needs 'topics', which selects the messages");
     }
     MqttTemplate template = template();
-    MqttBroker broker = broker();
-    return () -> new MqttSink(broker, clientId(subscriber), template);
+    MqttBroker broker = broker(subscriber);
+    MqttSink.Accepted accepted = new MqttSink.Accepted();
+    return () -> new MqttSink(broker, clientId(subscriber), template, accepted);
   }
 
   MqttTemplate template() throws ConfigException {
@@ -103,7 +104,7 @@ record MqttSettings(
     if (routes.size() > MAX_ROUTES) {
       throw invalid("mqtt.from-broker", "at most " + MAX_ROUTES + " routes");
     }
-    MqttBroker broker = broker();
+    MqttBroker broker = broker(subscriber);
     List<MqttImporter> importers = new ArrayList<>();
     Set<String> topics = new HashSet<>();
     for (Route each : routes) {
@@ -140,7 +141,7 @@ record MqttSettings(
     if (tables().size() > MAX_ROUTES) {
       throw invalid("mqtt.retain-at-broker", "at most " + MAX_ROUTES + " tables");
     }
-    MqttBroker broker = broker();
+    MqttBroker broker = broker(subscriber);
     List<MqttMirror> mirrors = new ArrayList<>();
     List<String> prefixes = new ArrayList<>();
     for (Table each : tables()) {
@@ -225,7 +226,13 @@ record MqttSettings(
     return filters;
   }
 
-  MqttBroker broker() throws ConfigException {
+  private int connections() {
+    return (fromBroker == null ? 0 : fromBroker.size())
+        + tables().size()
+        + (toBroker == null ? 0 : 1);
+  }
+
+  MqttBroker broker(String subscriber) throws ConfigException {
     String expected = "mqtt://HOST[:PORT] or mqtts://HOST[:PORT], without a user";
     URI address = require(url, "mqtt.url", expected);
     // URI finds no host in a name with an underscore, such as that of a service in a Docker stack.
@@ -271,6 +278,7 @@ record MqttSettings(
             ? Optional.empty()
             : Optional.of(ClientCertificate.read(certificate, Optional.ofNullable(key))),
         Optional.ofNullable(username),
-        Optional.ofNullable(password));
+        Optional.ofNullable(password),
+        connections() > 1 ? Optional.of(clientId(subscriber) + ":trial:") : Optional.empty());
   }
 }

@@ -6,6 +6,7 @@ import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Values;
 import dev.sorcha.peer.sinks.packets.MqttArrival;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,11 @@ final class MqttTableWriter {
   private static final int MAX_KEY_BYTES = 1_024;
   private static final int MAX_VALUE_BYTES = 1 << 20;
 
-  private record Change(MqttArrival message, CompletableFuture<Void> receipt) {}
+  /**
+   * @param value null to delete the key
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Nothing compares changes.
+  private record Change(String key, byte @Nullable [] value, CompletableFuture<Void> receipt) {}
 
   private final Values table;
   private final List<Change> gathered = new ArrayList<>();
@@ -38,7 +43,8 @@ final class MqttTableWriter {
 
   /**
    * Adds a message to the batch. Its receipt fails with {@link PeerException.TooLarge} only if this
-   * message is itself too large, and that does not affect the others.
+   * message is itself too large, and that does not affect the others. Its key is then deleted,
+   * because readers would take the former value for the present one.
    *
    * @throws IllegalArgumentException if its topic is no valid key
    */
@@ -49,15 +55,21 @@ final class MqttTableWriter {
       throw new IllegalArgumentException(
           "expected: at most 1,024 bytes without control characters");
     }
-    if (message.payload().length > MAX_VALUE_BYTES) {
-      String detail =
-          "value: %s bytes (expected: at most %s)"
-              .formatted(message.payload().length, MAX_VALUE_BYTES);
-      return CompletableFuture.failedFuture(
-          PeerException.of("TOO_LARGE", 413, detail, Optional.empty()));
+    byte[] payload = message.payload();
+    boolean fits = payload.length <= MAX_VALUE_BYTES;
+    Change change =
+        new Change(key, fits && payload.length > 0 ? payload : null, new CompletableFuture<>());
+    gathered.add(change);
+    if (fits) {
+      return change.receipt();
     }
-    gathered.add(new Change(message, new CompletableFuture<>()));
-    return gathered.getLast().receipt();
+    String detail =
+        "value: %s bytes (expected: at most %s)".formatted(payload.length, MAX_VALUE_BYTES);
+    return change
+        .receipt()
+        .thenRun(() -> {
+          throw PeerException.of("TOO_LARGE", 413, detail, Optional.empty());
+        });
   }
 
   /** Changes nothing, but fails as a write would if the table is missing or paused. */
@@ -82,10 +94,7 @@ final class MqttTableWriter {
   /** Halves a batch that is too large, so that a full table still takes changes and deletions. */
   private CompletionStage<Void> write(List<Change> batch) {
     Map<String, byte @Nullable []> changes = new HashMap<>();
-    for (Change each : batch) {
-      byte[] payload = each.message().payload();
-      changes.put(each.message().topic(), payload.length == 0 ? null : payload);
-    }
+    batch.forEach(each -> changes.put(each.key(), each.value()));
     return table
         .updateBytes(changes)
         .thenRun(() -> batch.forEach(each -> each.receipt().complete(null)))
@@ -95,8 +104,9 @@ final class MqttTableWriter {
             return CompletableFuture.failedFuture(failure);
           }
           if (batch.size() == 1) {
-            batch.getFirst().receipt().completeExceptionally(refusal);
-            return CompletableFuture.completedFuture(null);
+            return table
+                .updateBytes(Collections.singletonMap(batch.getFirst().key(), null))
+                .thenRun(() -> batch.getFirst().receipt().completeExceptionally(refusal));
           }
           int half = batch.size() / 2;
           return write(batch.subList(0, half))

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.function.BiConsumer;
  * <p>Invariant: it clears a key only while the table is complete, and only if the broker's message
  * is the bridge's own. MQTT does not mark the end of the retained messages that follow a
  * subscription, so it judges each one when it comes.
+ *
+ * <p>A key is in doubt after any client has published it, until a check has read it back.
  */
 final class RetainedKeys {
 
@@ -31,11 +34,15 @@ final class RetainedKeys {
 
   private static final int ENTRY_BYTES = 64;
 
+  /** A guess. A key is left out after so many checks in which the broker had no key right. */
+  private static final int MAX_MISSES = 5;
+
   /** A key with its payload, which is empty to clear it. */
   @SuppressWarnings("ArrayRecordComponent") // Nothing compares changes.
   record Change(String key, byte[] payload) {}
 
   private final BiConsumer<String, String> onLeftOut;
+  private final BiConsumer<String, String> onRepeat;
 
   /** The keys for which the broker retains a message of this bridge, as far as that is known. */
   private final Set<String> own = new HashSet<>();
@@ -43,6 +50,16 @@ final class RetainedKeys {
   // Both have only keys of the table or of the set above, when a table has arrived.
   private final SequencedSet<String> due = new LinkedHashSet<>();
   private final Set<String> refused = new HashSet<>();
+
+  // These also have keys that were cleared since the last check.
+  private final SequencedSet<String> doubted = new LinkedHashSet<>();
+  private final Map<String, Integer> misses = new HashMap<>();
+
+  /** The keys of the present check whose value the broker has not shown. */
+  private final Set<String> unanswered = new HashSet<>();
+
+  /** Those with dots, by the name under which RabbitMQ answers. */
+  private final Map<String, String> renamed = new HashMap<>();
 
   private Map<String, byte[]> values = Map.of();
   private boolean isComplete;
@@ -53,26 +70,43 @@ final class RetainedKeys {
   private int singly;
 
   /**
-   * @param onLeftOut gets each key that is not published, and the reason. {@link #take} and {@link
-   *     #onRefused} call it
+   * Only {@link #take}, {@link #onRefused} and {@link #endCheck} call the two functions.
+   *
+   * @param onLeftOut gets each key that is not published, and the reason
+   * @param onRepeat gets each key that a check has found wrong, and the reason
    */
-  RetainedKeys(BiConsumer<String, String> onLeftOut) {
+  RetainedKeys(BiConsumer<String, String> onLeftOut, BiConsumer<String, String> onRepeat) {
     this.onLeftOut = onLeftOut;
+    this.onRepeat = onRepeat;
   }
 
+  /** Makes nothing due if the table is the same as before. */
   synchronized void onTable(Map<String, byte[]> newValues, boolean complete) {
     newValues.forEach((key, value) -> {
       if (!Arrays.equals(value, values.get(key))) {
-        refused.remove(key);
+        startAfresh(key);
         due.add(key);
       }
     });
+    values.keySet().stream().filter(key -> !newValues.containsKey(key)).forEach(this::startAfresh);
     values = newValues;
     isComplete = complete;
     due.removeIf(this::isGone);
     refused.removeIf(this::isGone);
-    own.stream().filter(this::isStale).forEach(due::add);
+    misses.keySet().removeIf(this::isGone);
+    own.forEach(this::clearIfStale);
     notifyAll();
+  }
+
+  private void startAfresh(String key) {
+    refused.remove(key);
+    misses.remove(key);
+  }
+
+  private void clearIfStale(String key) {
+    if (isStale(key) && !refused.contains(key)) {
+      due.add(key);
+    }
   }
 
   /**
@@ -83,22 +117,41 @@ final class RetainedKeys {
    */
   synchronized void onConnected(int room) {
     roomBytes = room;
+    own.forEach(this::clearIfStale);
     values.keySet().stream().filter(key -> !refused.contains(key)).forEach(due::add);
   }
 
-  /** Notes what the broker now retains for a key. */
-  synchronized void onRetained(String key, boolean isOwn) {
-    setOwn(key, isOwn);
-    if (isStale(key)) {
-      due.add(key);
+  /**
+   * Notes a message from the broker's store.
+   *
+   * @param isOwn whether it has this bridge's mark. One with the table's value is adopted without
+   */
+  synchronized void onRetained(String key, byte[] payload, boolean isOwn) {
+    boolean isRight = payload.length > 0 && Arrays.equals(payload, values.get(key));
+    setOwn(key, isOwn || isRight);
+    if (isRight) {
+      unanswered.remove(key);
+    }
+    String original = renamed.get(key);
+    if (original != null && Arrays.equals(payload, values.get(original))) {
+      unanswered.remove(original);
+    }
+    clearIfStale(key);
+    notifyAll();
+  }
+
+  /** Notes a live message of another client, which may have replaced or cleared a retained one. */
+  synchronized void onForeignMessage(String key) {
+    if (!isGone(key)) {
+      doubted.add(key);
       notifyAll();
     }
   }
 
-  /** Returns the next changes; none if nothing becomes due within this time. */
+  /** Returns the next changes. It waits for this time while no key is due or in doubt. */
   synchronized List<Change> take(long waitMillis) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-    while (due.isEmpty() && end - System.nanoTime() > 0) {
+    while (due.isEmpty() && doubted.isEmpty() && end - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
     List<Change> batch = new ArrayList<>();
@@ -124,8 +177,68 @@ final class RetainedKeys {
     return isStale(key) ? Optional.of(new Change(key, new byte[0])) : Optional.empty();
   }
 
-  synchronized void onPublished(List<Change> batch) {
-    batch.stream().filter(it -> it.payload().length == 0).forEach(it -> setOwn(it.key(), false));
+  synchronized void onPublished(Change change) {
+    if (change.payload().length == 0) {
+      setOwn(change.key(), false);
+    }
+    doubted.addFirst(change.key());
+  }
+
+  /** Takes back changes that exceeded the broker's quota. They go last, so they block no others. */
+  synchronized void onPostponed(List<Change> changes) {
+    changes.forEach(each -> due.add(each.key()));
+  }
+
+  /** Returns the next keys to read back. Their messages go to {@link #onRetained}. */
+  synchronized List<String> beginCheck() {
+    unanswered.clear();
+    renamed.clear();
+    List<String> asked = new ArrayList<>();
+    while (!doubted.isEmpty() && asked.size() < MAX_BATCH) {
+      String key = doubted.removeFirst();
+      if (MqttTemplate.isName(key) && !due.contains(key) && !refused.contains(key)) {
+        asked.add(key);
+        unanswered.add(key);
+        if (key.contains(".")) {
+          renamed.put(key.replace('.', '/'), key);
+        }
+      }
+    }
+    return asked;
+  }
+
+  /** Returns early if the broker has shown the right value for each key of the check. */
+  synchronized void awaitAnswers(long waitMillis) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+    while (!unanswered.isEmpty() && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+    }
+  }
+
+  /**
+   * Makes the keys due that the broker has wrong. A broker that limits its rate has some right in
+   * each check, so only the other checks count against a key.
+   *
+   * @param read those of the check that the broker has let the bridge read
+   */
+  synchronized void endCheck(List<String> read) {
+    boolean isInVain = read.stream().allMatch(this::isWrong);
+    for (String key : read) {
+      if (!isWrong(key)) {
+        misses.remove(key);
+      } else if (isInVain && misses.merge(key, 1, Integer::sum) >= MAX_MISSES) {
+        misses.remove(key);
+        due.remove(key);
+        refused.add(key);
+        onLeftOut.accept(key, "the broker does not store it, or does not let the bridge read it");
+      } else if (due.add(key)) {
+        onRepeat.accept(key, "the broker has dropped it, or another client has changed it");
+      }
+    }
+  }
+
+  private boolean isWrong(String key) {
+    return isCarried(key) ? unanswered.contains(key) : isStale(key);
   }
 
   /** Takes back a batch whose outcome is unknown. Its keys then come first, and one at a time. */
@@ -134,7 +247,7 @@ final class RetainedKeys {
     singly = Math.min(MAX_BATCH, singly + batch.size());
   }
 
-  /** Leaves a key out until it changes, or until {@link #retryRefused}. */
+  /** Leaves a key out until it changes, or until {@link #review}. */
   synchronized void onRefused(String key, String reason) {
     refused.add(key);
     if (!isStale(key)) {
@@ -143,17 +256,21 @@ final class RetainedKeys {
     onLeftOut.accept(key, reason);
   }
 
-  synchronized void retryRefused() {
+  /** Makes the refused keys due, and doubts all that should be at the broker. */
+  synchronized void review() {
     due.addAll(refused);
     refused.clear();
+    values.keySet().stream().filter(this::isCarried).forEach(doubted::add);
   }
 
   /** An outdated value is worse than none, so this includes a key that MQTT cannot carry now. */
   private boolean isStale(String key) {
+    return isComplete && own.contains(key) && !isCarried(key);
+  }
+
+  private boolean isCarried(String key) {
     byte[] value = values.get(key);
-    return isComplete
-        && own.contains(key)
-        && (value == null || value.length == 0 || !fits(key, value));
+    return value != null && value.length > 0 && fits(key, value);
   }
 
   private boolean isGone(String key) {

@@ -420,13 +420,14 @@ record Settings(
     return Objects.requireNonNullElse(maxConsecutiveRejections, DEFAULT_CONSECUTIVE_REJECTIONS);
   }
 
-  RejectionPolicy rejectionPolicy(Peer peer, Sink.Opener opener) throws ConfigException {
+  RejectionPolicy rejectionPolicy(Peer peer) throws ConfigException {
+    // With an opener of their own, the denied topics take no earlier acknowledgement for a proof.
     return new RejectionPolicy(
         rejectAfter(),
         rejectionLimit(),
         mqtt == null || topics == null
             ? Optional.empty()
-            : Optional.of(new DeniedTopics(source(peer, topics), mqtt.template(), opener)));
+            : Optional.of(new DeniedTopics(source(peer, topics), mqtt.template(), opener())));
   }
 
   /** Returns the mistakes with which a sink still runs. */

@@ -2,6 +2,7 @@ package dev.sorcha.peer.sinks;
 
 import static dev.sorcha.peer.sinks.MqttPacket.require;
 
+import com.hivemq.client.mqtt.datatypes.MqttTopic;
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import dev.sorcha.peer.sinks.MqttPacket.Properties;
 import dev.sorcha.peer.sinks.MqttPacket.Writer;
@@ -15,10 +16,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One connection of a {@link StrictBroker}, whose lock guards it. One thread reads and another
@@ -30,6 +30,7 @@ final class BrokerConnection {
   private static final int PUBLISH = 3;
   private static final int PUBACK = 4;
   private static final int SUBSCRIBE = 8;
+  private static final int UNSUBSCRIBE = 10;
   private static final int PINGREQ = 12;
   private static final int DISCONNECT = 14;
 
@@ -38,8 +39,8 @@ final class BrokerConnection {
   private final Socket socket;
   private final Deque<byte[]> responses = new ArrayDeque<>();
 
-  /** They are acknowledged only when the client pauses, so that a flood exceeds the limit. */
-  private final Set<Integer> unacknowledged = new LinkedHashSet<>();
+  /** The reason codes by packet ID. They wait for a pause, so that a flood exceeds the limit. */
+  private final Map<Integer, Integer> unacknowledged = new LinkedHashMap<>();
 
   private BrokerSession session = new BrokerSession();
   private Optional<String> clientId = Optional.empty();
@@ -119,7 +120,8 @@ final class BrokerConnection {
   private void onPacket(MqttPacket packet) throws ProtocolException {
     require(clientId.isEmpty() == (packet.type == CONNECT), "no CONNECT, or a second one");
     require(
-        packet.type == PUBLISH || packet.flags == (packet.type == SUBSCRIBE ? 2 : 0),
+        packet.type == PUBLISH
+            || packet.flags == (packet.type == SUBSCRIBE || packet.type == UNSUBSCRIBE ? 2 : 0),
         "reserved flags");
     if (packet.sizeBytes > limits.packetBytes) {
       require(!limits.announcesPacketBytes, "a packet above the Maximum Packet Size");
@@ -131,6 +133,7 @@ final class BrokerConnection {
       case PUBLISH -> onPublish(packet);
       case PUBACK -> require(session.acknowledge(packet.int16()), "a PUBACK out of order");
       case SUBSCRIBE -> onSubscribe(packet);
+      case UNSUBSCRIBE -> onUnsubscribe(packet);
       case PINGREQ -> responses.add(new Writer().toPacket(0xd0));
       case DISCONNECT -> onDisconnect(packet);
       default -> throw new ProtocolException("an unexpected packet of type " + packet.type);
@@ -143,6 +146,11 @@ final class BrokerConnection {
     var _ = packet.int16();
     Map<Integer, Long> asked = packet.properties().numbers();
     String id = packet.text();
+    if (!limits.isKnownClient.test(id)) {
+      responses.add(new Writer().int8(0).int8(0x85).int8(0).toPacket(0x20));
+      end();
+      return;
+    }
     long askedSeconds = asked.getOrDefault(MqttPacket.SESSION_EXPIRY, 0L);
     sessionSeconds = Math.min(askedSeconds, limits.sessionSeconds);
     window = (int) Math.min(limits.window, asked.getOrDefault(MqttPacket.RECEIVE_MAXIMUM, 65_535L));
@@ -162,6 +170,9 @@ final class BrokerConnection {
     if (limits.announcesPacketBytes) {
       granted.int8(MqttPacket.MAXIMUM_PACKET_SIZE).int32(limits.packetBytes);
     }
+    if (limits.maximumQos == 0) {
+      granted.int8(MqttPacket.MAXIMUM_QOS).int8(0);
+    }
     if (!limits.hasRetain) {
       granted.int8(MqttPacket.RETAIN_AVAILABLE).int8(0);
     }
@@ -174,12 +185,13 @@ final class BrokerConnection {
 
   private void onPublish(MqttPacket packet) throws ProtocolException {
     int qos = (packet.flags >> 1) & 3;
-    require(qos < 2, "a QoS above 1, which this broker lacks");
+    require(
+        qos <= limits.maximumQos, "a QoS above " + limits.maximumQos + ", which this broker lacks");
     require(limits.hasRetain || (packet.flags & 1) == 0, "the retain flag, which is not available");
     String topic = packet.text();
     require(topic.matches("[^+#]+"), "an empty topic, or one with a wildcard");
     int id = qos == 0 ? 0 : packet.int16();
-    require(qos == 0 || (id > 0 && !unacknowledged.contains(id)), "a packet ID of 0, or in use");
+    require(qos == 0 || (id > 0 && !unacknowledged.containsKey(id)), "a packet ID of 0, or in use");
     require(
         qos == 0 || unacknowledged.size() < limits.receiveMaximum,
         "more messages than the Receive Maximum");
@@ -191,9 +203,13 @@ final class BrokerConnection {
     } else if (limits.isDenied.test(topic)) {
       refuse(0x87);
     } else {
-      broker.onPublish(new Publication(topic, packet.rest(), qos, properties.user()), session);
+      int reason = limits.answer.applyAsInt(topic);
+      if (reason == 0) {
+        Publication message = new Publication(topic, packet.rest(), qos, properties.user());
+        broker.onPublish(message, session, (packet.flags & 1) != 0);
+      }
       if (qos > 0) {
-        unacknowledged.add(id);
+        unacknowledged.put(id, reason);
       }
     }
   }
@@ -206,25 +222,46 @@ final class BrokerConnection {
       MqttTopicFilter filter = MqttTopicFilter.of(limits.renaming.apply(packet.text()));
       int options = packet.int8();
       int qos = Math.min(options & 3, limits.grantedQos);
-      session.subscriptions.put(
-          filter, new BrokerSession.Subscription(qos, (options & 4) != 0, (int) id));
+      var subscription =
+          new BrokerSession.Subscription(qos, (options & 4) != 0, (options & 8) != 0, (int) id);
+      session.subscriptions.put(filter, subscription);
+      if ((options & 0x30) == 0) {
+        broker.retained.values().stream()
+            .filter(it -> filter.matches(MqttTopic.of(it.topic())))
+            .forEach(it -> session.replay(it, subscription));
+      }
       response.int8(qos);
     } while (packet.hasMore());
     responses.add(response.toPacket(0x90));
+  }
+
+  private void onUnsubscribe(MqttPacket packet) throws ProtocolException {
+    Writer response = new Writer().int16(packet.int16()).int8(0);
+    var _ = packet.properties();
+    do {
+      session.subscriptions.remove(MqttTopicFilter.of(limits.renaming.apply(packet.text())));
+      response.int8(0);
+    } while (packet.hasMore());
+    responses.add(response.toPacket(0xb0));
   }
 
   private void onDisconnect(MqttPacket packet) throws ProtocolException {
     int reason = packet.hasMore() ? packet.int8() : 0;
     require(reason < 0x80, "a DISCONNECT with the error " + Integer.toHexString(reason));
     if (packet.hasMore()) {
-      long seconds = packet.properties().numbers().getOrDefault(MqttPacket.SESSION_EXPIRY, 0L);
+      Map<Integer, Long> asked = packet.properties().numbers();
+      long seconds = asked.getOrDefault(MqttPacket.SESSION_EXPIRY, 0L);
       require(sessionSeconds > 0 || seconds == 0, "an expiry for a session without one");
+      sessionSeconds = asked.containsKey(MqttPacket.SESSION_EXPIRY) ? seconds : sessionSeconds;
     }
     end();
   }
 
   private void acknowledgeAll() {
-    unacknowledged.forEach(id -> responses.add(new Writer().int16(id).toPacket(0x40)));
+    unacknowledged.forEach((id, reason) -> {
+      Writer response = new Writer().int16(id);
+      responses.add((reason == 0 ? response : response.int8(reason)).toPacket(0x40));
+    });
     unacknowledged.clear();
   }
 

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /** What a {@link StrictBroker} grants. Without changes, that is all that MQTT 5 allows. */
@@ -17,11 +18,15 @@ final class BrokerLimits {
   boolean announcesPacketBytes = true;
   int queue = 1_000_000;
   int grantedQos = 1;
+  int maximumQos = 1;
   long expirySeconds;
   boolean hasSubscriptionIds = true;
   boolean hasRetain = true;
   boolean explainsRefusals = true;
   Predicate<String> isDenied = _ -> false;
+  Predicate<String> isKnownClient = _ -> true;
+  Predicate<String> isStored = _ -> true;
+  ToIntFunction<String> answer = _ -> 0;
   UnaryOperator<String> renaming = UnaryOperator.identity();
 
   /** Sends a client at most so many unacknowledged messages, without telling it. */
@@ -61,6 +66,30 @@ final class BrokerLimits {
     return this;
   }
 
+  /** Gives the PUBACK for each topic a reason code, and takes the message only with 0. */
+  BrokerLimits answering(ToIntFunction<String> reasons) {
+    answer = reasons;
+    return this;
+  }
+
+  /** Acknowledges and delivers the other retained messages without storing them, as EMQX may. */
+  BrokerLimits storing(Predicate<String> topics) {
+    isStored = topics;
+    return this;
+  }
+
+  /** Answers any other client ID with CONNACK 0x85. */
+  BrokerLimits admitting(Predicate<String> clientIds) {
+    isKnownClient = clientIds;
+    return this;
+  }
+
+  /** Announces a Maximum QoS of 0. */
+  BrokerLimits onlyQos0() {
+    maximumQos = 0;
+    return grantedQos(0);
+  }
+
   /** Refuses by closing the connection without a DISCONNECT, as RabbitMQ does. */
   BrokerLimits silently() {
     explainsRefusals = false;
@@ -91,7 +120,7 @@ final class BrokerLimits {
     return this;
   }
 
-  /** Announces that messages cannot have the retain flag. It stores none in either case. */
+  /** Announces that messages cannot have the retain flag. */
   BrokerLimits withoutRetain() {
     hasRetain = false;
     return this;

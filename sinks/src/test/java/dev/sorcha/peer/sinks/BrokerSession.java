@@ -17,9 +17,10 @@ import java.util.SequencedMap;
 final class BrokerSession {
 
   /** The ID is 0 if the client has given none. */
-  record Subscription(int qos, boolean isNoLocal, int id) {}
+  record Subscription(int qos, boolean isNoLocal, boolean keepsRetainFlag, int id) {}
 
-  private record Delivery(Publication message, int qos, List<Integer> subscriptionIds) {}
+  private record Delivery(
+      Publication message, int qos, List<Integer> subscriptionIds, boolean isRetained) {}
 
   final Map<MqttTopicFilter, Subscription> subscriptions = new HashMap<>();
   int dropped;
@@ -29,7 +30,7 @@ final class BrokerSession {
   private final Deque<Integer> toRepeat = new ArrayDeque<>();
   private int lastId;
 
-  void offer(Publication message, boolean isOwn, int maxQueued) {
+  void offer(Publication message, boolean isOwn, boolean isRetained, int maxQueued) {
     // A test may pass on an invalid topic, which the library cannot match as it is.
     MqttTopic topic = MqttTopic.of(message.topic().replaceAll("[+#\\x00]|^$", "_"));
     List<Subscription> matching =
@@ -42,10 +43,22 @@ final class BrokerSession {
     }
     int granted = matching.stream().mapToInt(Subscription::qos).max().orElseThrow();
     List<Integer> ids = matching.stream().map(Subscription::id).filter(id -> id > 0).toList();
-    queue.add(new Delivery(message, Math.min(granted, message.qos()), ids));
+    boolean hasFlag = isRetained && matching.stream().anyMatch(Subscription::keepsRetainFlag);
+    queue.add(new Delivery(message, Math.min(granted, message.qos()), ids, hasFlag));
     if (queue.size() > maxQueued) {
       queue.remove();
       dropped++;
+    }
+  }
+
+  /** Sends a retained message. With QoS 0, it overtakes the queue, as in Mosquitto. */
+  void replay(Publication message, Subscription subscription) {
+    var delivery =
+        new Delivery(message, Math.min(subscription.qos(), message.qos()), List.of(), true);
+    if (delivery.qos() == 0) {
+      queue.addFirst(delivery);
+    } else {
+      queue.addLast(delivery);
     }
   }
 
@@ -110,6 +123,10 @@ final class BrokerSession {
     return packet
         .sized(properties)
         .bytes(delivery.message().payload())
-        .toPacket(0x30 | (isRepeat ? 0b1000 : 0) | (delivery.qos() << 1));
+        .toPacket(
+            0x30
+                | (isRepeat ? 0b1000 : 0)
+                | (delivery.qos() << 1)
+                | (delivery.isRetained() ? 1 : 0));
   }
 }

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.client.PeerClient;
@@ -138,7 +139,7 @@ final class MqttBridgeIT extends BridgeContract {
         Files.writeString(root.resolve("sink.yaml"), settings(node, broker.url(), READINGS));
     Settings settings = new SettingsFile(file).read(Map.of());
     MqttImporter route = settings.importers(impatient, Secrets.of(settings)).getFirst();
-    Thread thread = Thread.ofPlatform().start(route);
+    Thread thread = Thread.ofPlatform().start(() -> assertThatNoException().isThrownBy(route::run));
     keep(() -> {
       route.stop();
       thread.join();
@@ -152,6 +153,29 @@ final class MqttBridgeIT extends BridgeContract {
     broker.server().awaitText(subscribed, broker.server().count(subscribed) + 2);
     network.heal();
 
+    assertThat(texts(node, "readings", 100)).isEqualTo(numbers(0, 100));
+  }
+
+  @Test
+  void bridgeWhoseConnectionsWouldShareASessionEndsAndLeavesTheQueue() throws Exception {
+    Mosquitto broker = broker("use_username_as_clientid true");
+    TestNode node = node();
+    String alone = settings(node, broker.url(), "  username: bridge\n" + READINGS);
+    Program route = bridge(alone);
+    route.awaitText("subscribed to", 1);
+    route.kill();
+    broker.publish("sensors/a", numbers(0, 100), "-u", "device");
+
+    for (String several :
+        List.of(
+            alone + "  to-broker: out/{name}\ntopics: orders\nafter: 0\n",
+            alone.replace("readings}", "readings}, {filters: 'alarms/#', topic: alarms}"))) {
+      Program bridge = bridge(several);
+      assertThat(bridge.exitCode()).isEqualTo(78);
+      assertThat(bridge.output()).contains("use_username_as_clientid");
+    }
+
+    route.start();
     assertThat(texts(node, "readings", 100)).isEqualTo(numbers(0, 100));
   }
 

@@ -39,6 +39,21 @@ final class MqttGrantsIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void trialOfClientIdsLeavesNoSessionAndMayBeRefused(boolean isAdmitted) throws Exception {
+    List<String> ids = List.of("sorcha-mqtt:a", "sorcha-mqtt:b");
+    BrokerLimits limits = new BrokerLimits().admitting(id -> isAdmitted || ids.contains(id));
+    try (BridgeRig rig = new BridgeRig(root, limits)) {
+      rig.bridge("mqtt", "  from-broker: [{filters: a, topic: a}, {filters: b, topic: b}]")
+          .awaitText("subscribed to", 2);
+
+      synchronized (rig.broker) {
+        assertThat(rig.broker.sessions).containsOnlyKeys(ids);
+      }
+    }
+  }
+
   @Test
   void shorterSessionIsReportedOnce() throws Exception {
     try (BridgeRig rig = new BridgeRig(root, new BrokerLimits().sessionSeconds(86_400))) {

@@ -109,6 +109,25 @@ final class MqttLossesIT {
   }
 
   @Test
+  void readersGetAGapWhereARefusedRouteHadNoRoom() throws Exception {
+    try (BridgeRig rig = new BridgeRig(root, new BrokerLimits())) {
+      rig.spoilToken();
+      Program bridge = rig.route("sensors/#", "0s");
+      for (int i = 0; bridge.count("overflow") == 0 && i < 100; i++) {
+        rig.broker.publish(new Publication("sensors/a", new byte[800_000], 0, List.of()));
+        until(() -> rig.broker.queued() == 0);
+      }
+
+      rig.restoreToken();
+      rig.broker.publish("sensors/a", "after the gap");
+
+      assertThat(rig.node.awaitMessages("readings", 4))
+          .map(it -> it.gap().isPresent())
+          .containsExactly(false, false, false, true);
+    }
+  }
+
+  @Test
   void gatheredMessagesAreCountedIfTheNodeIsAwayAtTheStop() throws Exception {
     try (BridgeRig rig = new BridgeRig(root, new BrokerLimits())) {
       Program bridge = rig.route("sensors/#", "1h");

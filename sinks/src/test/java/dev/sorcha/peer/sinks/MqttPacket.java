@@ -24,6 +24,7 @@ final class MqttPacket {
   static final int SESSION_EXPIRY = 0x11;
   static final int RECEIVE_MAXIMUM = 0x21;
   static final int TOPIC_ALIAS = 0x23;
+  static final int MAXIMUM_QOS = 0x24;
   static final int RETAIN_AVAILABLE = 0x25;
   static final int USER_PROPERTY = 0x26;
   static final int MAXIMUM_PACKET_SIZE = 0x27;

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way to a broker that refuses messages by disconnecting. */
+/** The way to a broker that refuses messages. */
 @Timeout(300)
 @Tag("system")
 final class MqttRefusalsIT {
@@ -117,6 +119,50 @@ final class MqttRefusalsIT {
             line -> assertThat(line).contains("TOPIC_NAME_INVALID"),
             line -> assertThat(line).contains("NOT_AUTHORIZED"),
             line -> assertThat(line).contains("PACKET_TOO_LARGE"));
+  }
+
+  @Test
+  void onlyTheMessagesAboveTheQuotaAreRepeatedOnTheSameConnection() throws Exception {
+    List<String> texts = BridgeRig.numbers(0, 30);
+    texts.forEach(text -> publish("a", text));
+    AtomicInteger count = new AtomicInteger();
+    limits.answering(_ -> count.incrementAndGet() % 10 == 0 ? 0x97 : 0);
+    Program bridge = start("max-attempts: 1");
+
+    await().atMost(TIMEOUT).until(() -> received().size() == texts.size());
+
+    assertThat(broker.received()).map(Publication::text).containsExactlyInAnyOrderElementsOf(texts);
+    assertThat(broker.connects()).isOne();
+    assertThat(bridge.count(REJECTED)).isZero();
+  }
+
+  @Test
+  void batchIsNotRepeatedForMessagesThatAPubackRefuses() throws Exception {
+    List.of("1", "secret", "2", "broken", "3").forEach(name -> publish(name, name));
+    limits.answering(
+        topic -> Map.of("out/secret", 0x87, "out/broken", 0x80).getOrDefault(topic, 0));
+    Program bridge = start("max-attempts: 2");
+
+    awaitEnd(bridge, 2);
+
+    // The second 3 is the proof that the broker works, which an unspecific refusal needs.
+    assertThat(broker.received()).map(Publication::text).containsExactly("1", "2", "3", "3", "end");
+  }
+
+  @Test
+  void messagesWaitAtTheNodeWhileTheBrokerAcknowledgesNone() throws Exception {
+    publish("a", "1");
+    limits.onlyQos0();
+    Program bridge = start("max-attempts: 1");
+    await().atMost(TIMEOUT).until(() -> bridge.count("takes only QoS 0") >= 2);
+    assertThat(received()).isEmpty();
+
+    synchronized (broker) {
+      limits.maximumQos = 1;
+    }
+    awaitEnd(bridge, 0);
+
+    assertThat(received()).containsExactly("1", "end");
   }
 
   @Test

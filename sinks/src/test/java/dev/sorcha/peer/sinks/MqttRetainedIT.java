@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import static dev.sorcha.peer.sinks.BridgeRig.until;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,12 +18,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bridge between tables of values and a broker's retained messages. */
 @Timeout(300)
@@ -69,6 +73,12 @@ final class MqttRetainedIT {
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(rig.broker.retained("out/#")).containsExactlyInAnyOrder(lines));
+  }
+
+  private static void awaitRetained(StrictBroker broker, Map<String, String> texts) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(broker.retainedTexts()).isEqualTo(texts));
   }
 
   private static void awaitTable(Values table, Map<String, String> values) {
@@ -175,10 +185,10 @@ final class MqttRetainedIT {
   }
 
   @Test
-  void fullTableSkipsOnlyTheMessagesThatDoNotFit() throws Exception {
+  void fullTableSkipsOnlyTheMessagesThatDoNotFitAndDropsTheirOldValues() throws Exception {
     try (MosquittoRig rig = new MosquittoRig(root, network, "")) {
       Values state = table("state");
-      Map<String, String> values = new HashMap<>(Map.of("pump/1", "on"));
+      Map<String, String> values = new HashMap<>(Map.of("pump/1", "on", "pump/2", "old"));
       for (int i = 0; i < 8; i++) {
         values.put("ballast/" + i, "x".repeat((1 << 20) - 1_000));
       }
@@ -192,7 +202,86 @@ final class MqttRetainedIT {
 
       until(() -> get(state.get("pump/3")).orElseThrow().text("pump/3").isPresent());
       assertThat(get(state.get("pump/1")).orElseThrow().text("pump/1")).hasValue("off");
+      assertThat(get(state.get("pump/2")).orElseThrow().text("pump/2")).isEmpty();
     }
+  }
+
+  @Test
+  void valueAboveTheLimitOfAnyTableDeletesTheOldOne() throws Exception {
+    try (MosquittoRig rig = new MosquittoRig(root, network, "max_packet_size 2000000")) {
+      Values state = table("state");
+      get(state.replace(Map.of("camera", "old", "pump", "on")));
+      rig.broker.publish("camera", List.of("x".repeat((1 << 20) + 1)), "-r");
+
+      rig.bridge(IMPORT).awaitText("skipped a message of camera: TOO_LARGE", 1);
+
+      assertThat(get(state.get()).orElseThrow().texts()).containsOnlyKeys("pump");
+    }
+  }
+
+  @Test
+  void queuedValueDoesNotStayInPlaceOfTheNewerOneThatOvertookIt() throws Exception {
+    Values state = table("state");
+    get(state.replace(Map.of()));
+    try (StrictBroker broker = new StrictBroker(new BrokerLimits().window(1));
+        Program bridge = start(broker, IMPORT)) {
+      bridge.awaitText("subscribed to", 1);
+      bridge.kill();
+      BridgeRig.numbers(0, 50).forEach(it -> broker.retain(new Publication("counter", it, 1)));
+      broker.retain(new Publication("pump", "offline", 1));
+      broker.publish("end", "of the queue");
+      synchronized (broker) {
+        // Mosquitto does not queue a message with QoS 0 for a client that is away.
+        broker.retained.put("pump", new Publication("pump", "online", 0));
+      }
+
+      bridge.start();
+
+      bridge.awaitText("such as end", 1);
+      awaitTable(state, Map.of("counter", "49", "pump", "online"));
+    }
+  }
+
+  @Test
+  void keysThatAnotherClientClearsOrOverwritesComeBack() throws Exception {
+    try (MosquittoRig rig = new MosquittoRig(root, network, "")) {
+      get(table("prices").replace(Map.of("tea", "250", "milk", "120")));
+      Program bridge = rig.bridge(mirror());
+      awaitRetained(rig, "out/tea 250", "out/milk 120");
+
+      rig.broker.clear("out/tea");
+      rig.broker.publish("out/milk", List.of("0"), "-r");
+
+      awaitRetained(rig, "out/tea 250", "out/milk 120");
+      bridge.awaitText("differed from the table", 1);
+    }
+  }
+
+  /** Each of these brokers stands for one with a rate limit, and takes two messages in three. */
+  @ParameterizedTest
+  @ValueSource(strings = {"drops silently", "drops and has only QoS 0", "answers QUOTA_EXCEEDED"})
+  void brokerEndsUpWithTheTableOverOneConnectionAlthoughIt(String behaviour) throws Exception {
+    AtomicInteger count = new AtomicInteger();
+    BrokerLimits limits =
+        behaviour.startsWith("drops")
+            ? new BrokerLimits().storing(_ -> count.incrementAndGet() % 3 != 0)
+            : new BrokerLimits().answering(_ -> count.incrementAndGet() % 3 != 0 ? 0 : 0x97);
+    Values prices = table("prices");
+    get(prices.replace(numbered("", 12, "old")));
+    try (StrictBroker broker =
+            new StrictBroker(behaviour.endsWith("0") ? limits.onlyQos0() : limits);
+        Program _ = start(broker, mirror())) {
+      awaitRetained(broker, numbered("out/", 12, "old"));
+
+      get(prices.replace(numbered("", 6, "new")));
+
+      awaitRetained(broker, numbered("out/", 6, "new"));
+      assertThat(broker.connects()).isOne();
+    }
+  }
+
+  private static Map<String, String> numbered(String prefix, int count, String value) {
+    return BridgeRig.numbers(0, count).stream().collect(toMap(it -> prefix + it, _ -> value));
   }
 
   @Test
@@ -200,7 +289,7 @@ final class MqttRetainedIT {
     BrokerLimits limits = new BrokerLimits().denying("out/b"::equals).silently();
     get(table("prices").replace(Map.of("a", "1", "b", "2", "c", "3")));
     try (StrictBroker broker = new StrictBroker(limits);
-        Program bridge = start(broker)) {
+        Program bridge = start(broker, mirror())) {
       bridge.awaitText("left out 1 keys", 1);
 
       until(() -> broker.received().stream().anyMatch(it -> it.topic().equals("out/c")));
@@ -212,16 +301,16 @@ final class MqttRetainedIT {
   void brokerWithoutRetainedMessagesGetsNoneAndIsNamedInTheLog() throws Exception {
     get(table("prices").replace(Map.of("a", "1")));
     try (StrictBroker broker = new StrictBroker(new BrokerLimits().withoutRetain());
-        Program bridge = start(broker)) {
+        Program bridge = start(broker, mirror())) {
       bridge.awaitText("supports no retained messages", 2);
 
       assertThat(broker.received()).isEmpty();
     }
   }
 
-  private Program start(StrictBroker broker) throws Exception {
+  private Program start(StrictBroker broker, String lines) throws Exception {
     TestNode node = network.node(0);
-    String settings = BridgeContract.settings(node, broker.url(), mirror());
+    String settings = BridgeContract.settings(node, broker.url(), lines);
     Path file = Files.writeString(root.resolve("bridge.yaml"), settings);
     return Program.java(root.resolve("bridge.log"), Main.class.getName(), file.toString());
   }

@@ -259,7 +259,7 @@ final class SettingsFileTest {
     "mqtts://[::1], ::1:8883"
   })
   void brokersHostMayHaveUnderscores(String url, String address) throws Exception {
-    assertThat(requireNonNull(read("mqtt: {url: '" + url + "'}").mqtt()).broker())
+    assertThat(requireNonNull(read("mqtt: {url: '" + url + "'}").mqtt()).broker("a"))
         .hasToString("the broker at " + address);
   }
 

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.sinks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class StrictBroker implements AutoCloseable {
   final Map<String, BrokerSession> sessions = new HashMap<>();
   final List<BrokerConnection> connections = new ArrayList<>();
   final List<Integer> refusals = new ArrayList<>();
+  final Map<String, Publication> retained = new HashMap<>();
 
   private final BrokerLimits limits;
   private final ServerSocket server;
@@ -84,7 +86,11 @@ final class StrictBroker implements AutoCloseable {
   }
 
   synchronized void publish(Publication message) {
-    route(message, null);
+    route(message, null, false);
+  }
+
+  synchronized void retain(Publication message) {
+    route(message, null, true);
   }
 
   /** Ends all connections in an orderly way, and keeps the lasting sessions. */
@@ -100,6 +106,11 @@ final class StrictBroker implements AutoCloseable {
   /** Returns the reason of each DISCONNECT with which it has refused a packet. */
   synchronized List<Integer> refusals() {
     return List.copyOf(refusals);
+  }
+
+  /** Returns the text that it retains for each topic. */
+  synchronized Map<String, String> retainedTexts() {
+    return retained.values().stream().collect(toMap(Publication::topic, Publication::text));
   }
 
   synchronized int connects() {
@@ -134,20 +145,25 @@ final class StrictBroker implements AutoCloseable {
     return Optional.ofNullable(sessions.get(clientId));
   }
 
-  synchronized void onPublish(Publication message, BrokerSession sender) {
+  synchronized void onPublish(Publication message, BrokerSession sender, boolean isRetained) {
     received.add(message);
-    route(message, sender);
+    route(message, sender, isRetained);
   }
 
   synchronized void onViolation(String violation) {
     violations.add(violation);
   }
 
-  private void route(Publication message, @Nullable BrokerSession sender) {
+  private void route(Publication message, @Nullable BrokerSession sender, boolean isRetained) {
+    if (isRetained && limits.isStored.test(message.topic())) {
+      retained.compute(message.topic(), (_, _) -> message.payload().length == 0 ? null : message);
+    }
     String topic = limits.renaming.apply(message.topic());
     Publication renamed =
         new Publication(topic, message.payload(), message.qos(), message.properties());
-    sessions.values().forEach(each -> each.offer(renamed, each.equals(sender), limits.queue));
+    sessions
+        .values()
+        .forEach(each -> each.offer(renamed, each.equals(sender), isRetained, limits.queue));
     notifyAll();
   }
 

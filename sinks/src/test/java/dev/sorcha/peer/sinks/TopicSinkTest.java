@@ -122,7 +122,7 @@ final class TopicSinkTest {
             settings.reading(client, client.subscriber(settings.subscriberName())),
             settings.terms(),
             opener,
-            settings.rejectionPolicy(client, opener),
+            settings.rejectionPolicy(client),
             Secrets.of(settings));
     started.add(forwarder);
     return threads.submit(() -> {

@@ -48,7 +48,9 @@ public record MqttArrival(
     /** A bridge has written it. */
     ECHO,
     /** The route has stored it already, but could not acknowledge it. */
-    STORED
+    STORED,
+    /** It stands for the messages from this one on that the route had no room to keep. */
+    OVERFLOW
   }
 
   /** Returns an upper bound of its size in a batch, which is also about its memory. */
@@ -75,6 +77,12 @@ public record MqttArrival(
   public MqttArrival withKind(Kind other) {
     return new MqttArrival(
         topic, payload, packetId, isResent, isRetained, expiresAt, other, arrivedNanos);
+  }
+
+  /** Returns what takes its place if the route has no room for it. */
+  public MqttArrival asOverflow() {
+    return new MqttArrival(
+        topic, new byte[0], NO_ID, false, false, Optional.empty(), Kind.OVERFLOW, arrivedNanos);
   }
 
   /** Returns it for the time after its connection. */
