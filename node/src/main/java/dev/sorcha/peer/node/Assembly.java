@@ -308,6 +308,7 @@ final class Assembly {
         TopicWiring.startValues(context, topics, adapters.engine()::retention);
     core.monitoring().watch(topics.resources());
     core.monitoring().metrics().watchMessages(topics::counts);
+    TopicWiring.watchTables(values, core.monitoring().metrics());
     HealthSources sources =
         new HealthSources(
             reloads::settings,

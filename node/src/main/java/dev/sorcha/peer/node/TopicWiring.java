@@ -12,6 +12,7 @@ import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.node.history.LeafService;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.lifecycle.StartContext;
+import dev.sorcha.peer.node.metrics.Metrics;
 import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.origins.KeyDirectory;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
@@ -115,6 +116,15 @@ final class TopicWiring {
             () -> settings.valuesRepeat().with(retention.get()));
     context.parts().add(values).start(WorkerThread.own("topic-values", true));
     return Optional.of(values);
+  }
+
+  static void watchTables(Optional<Values> values, Metrics metrics) {
+    Supplier<Values.Survey> survey =
+        () -> values.map(it -> it.facts().survey()).orElse(Values.Survey.NONE);
+    metrics.watchTables(
+        () -> survey.get().oversized().count(),
+        () -> survey.get().incomplete().count(),
+        () -> survey.get().overdue());
   }
 
   private static List<PeerId> membersNamed(TrustMaintenance trust, Set<String> names) {

@@ -68,6 +68,17 @@ final class ValueCommandsIT {
   }
 
   @Test
+  void droppedTableIsUnknown() throws Exception {
+    start();
+    feed("{\"tea\":\"250\"}", "replace prices -").succeeded();
+
+    assertThat(run("drop prices").succeeded().out())
+        .contains("prices: dropped the table with 1 key here and at its readers");
+
+    assertFailed(run("drop prices"), 4, "has no table prices");
+  }
+
+  @Test
   void tableIsWrittenAndRead() throws Exception {
     start();
     assertThat(run("list").succeeded().err()).contains("values replace TOPIC FILE");

@@ -31,7 +31,7 @@ final class CatchUpRules {
         .toList();
   }
 
-  private static Optional<Finding> progress(Facts facts) {
+  static Optional<Finding> progress(Facts facts) {
     return facts
         .status()
         .catchingUp()

@@ -733,7 +733,7 @@ public enum FindingCode {
       Duration.ofSeconds(10),
       "Tables of values are not updated",
       "The node cannot read its messages or write values.db, so its tables may be out of date. It"
-          + " keeps retrying.",
+          + " refuses reads that would return older values than before, and keeps retrying.",
       "check the disk and the permissions of the data folder",
       List.of()),
   VALUES_TOO_LARGE(
@@ -742,9 +742,28 @@ public enum FindingCode {
       Duration.ZERO,
       "A table of values does not fit",
       "The node has met a limit for tables, so this one is incomplete or unknown here.",
-      "narrow Topics.Values, or have the origin shrink its tables; the next snapshot that fits"
-          + " completes the table",
+      "narrow Topics.Values, free room with 'sorcha-peer values drop', or have the origin shrink"
+          + " its tables; the next snapshot that fits completes the table",
       List.of()),
+  VALUES_INCOMPLETE(
+      "values.incomplete",
+      Severity.WARNING,
+      // A node that returns or joins may get changes shortly before a snapshot.
+      Duration.ofSeconds(30),
+      "A table of values is incomplete",
+      "Keys may be missing or out of date until the owner's next snapshot arrives.",
+      "run 'sorcha-peer values replace TOPIC FILE' at the owner, or wait for its next repeat",
+      List.of()),
+  VALUES_OVERDUE(
+      "values.overdue",
+      Severity.WARNING,
+      // The facts name a table only after some minutes.
+      Duration.ZERO,
+      "A table of values is overdue",
+      "Two of the owner's repeats have not arrived, so the values may be out of date.",
+      "check the owner's health, and that this node may still receive the topic. If the table is"
+          + " no longer used, run 'sorcha-peer values drop TOPIC --origin MEMBER'",
+      List.of("clock.wrong")),
   VALUES_UNREPEATED(
       "values.unrepeated",
       Severity.WARNING,

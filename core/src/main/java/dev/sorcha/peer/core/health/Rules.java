@@ -16,7 +16,8 @@ public final class Rules {
     found.addAll(MembershipRules.of(facts));
     found.addAll(TransactionRules.of(facts));
     found.addAll(TopicRules.of(facts));
-    found.addAll(ValueRules.of(facts.messages().values()));
+    found.addAll(
+        ValueRules.of(facts.messages().values(), CatchUpRules.progress(facts).isPresent()));
     found.addAll(CatchUpRules.of(facts));
     found.sort((a, b) -> a.code().compareTo(b.code()));
     return found;

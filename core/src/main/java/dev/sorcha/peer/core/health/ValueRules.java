@@ -10,7 +10,10 @@ final class ValueRules {
 
   private ValueRules() {}
 
-  static List<Finding> of(ValueFacts facts) {
+  /**
+   * @param isCatchingUp whether a snapshot may be among what the node has yet to read
+   */
+  static List<Finding> of(ValueFacts facts, boolean isCatchingUp) {
     List<Finding> found = new ArrayList<>();
     if (!facts.problem().isEmpty()) {
       found.add(new Finding(FindingCode.VALUES_FAILING, Text.plain(facts.problem())));
@@ -18,11 +21,25 @@ final class ValueRules {
     if (!facts.paused().isEmpty()) {
       found.add(paused(facts.paused()));
     }
-    if (!facts.oversized().isEmpty()) {
-      found.add(naming(FindingCode.VALUES_TOO_LARGE, "does not fit", facts.oversized()));
+    ValueFacts.Copies copies = facts.copies();
+    copies
+        .oversized()
+        .map(it -> naming(FindingCode.VALUES_TOO_LARGE, "does not fit", it))
+        .ifPresent(found::add);
+    if (!isCatchingUp) {
+      copies
+          .incomplete()
+          .map(it -> naming(FindingCode.VALUES_INCOMPLETE, "is incomplete", it))
+          .ifPresent(found::add);
+      copies
+          .overdue()
+          .map(it -> naming(FindingCode.VALUES_OVERDUE, "is overdue", it))
+          .ifPresent(found::add);
     }
-    if (!facts.unrepeated().isEmpty()) {
-      found.add(naming(FindingCode.VALUES_UNREPEATED, "was not repeated", facts.unrepeated()));
+    List<ValueFacts.Problem> unrepeated = facts.unrepeated();
+    if (!unrepeated.isEmpty()) {
+      var tables = new ValueFacts.Affected(unrepeated.getFirst(), unrepeated.size());
+      found.add(naming(FindingCode.VALUES_UNREPEATED, "was not repeated", tables));
     }
     return found;
   }
@@ -65,8 +82,8 @@ final class ValueRules {
         + (more > 0 ? " and " + Text.count(more, "other member") : "");
   }
 
-  private static Finding naming(FindingCode code, String what, List<ValueFacts.Problem> tables) {
-    ValueFacts.Problem first = tables.getFirst();
+  private static Finding naming(FindingCode code, String what, ValueFacts.Affected tables) {
+    ValueFacts.Problem first = tables.first();
     return new Finding(
         code,
         "the table %s of %s %s (%s)%s"
@@ -75,7 +92,7 @@ final class ValueRules {
                 first.origin(),
                 what,
                 Text.plain(first.detail()),
-                others(tables.size() - 1)));
+                others(tables.count() - 1)));
   }
 
   private static String others(int count) {

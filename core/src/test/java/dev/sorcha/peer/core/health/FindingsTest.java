@@ -331,15 +331,28 @@ final class FindingsTest {
               FindingCode.VALUES_FAILING,
               "disk I/O error",
               world ->
-                  world.values = new ValueFacts(List.of(), List.of(), List.of(), "disk I/O error")),
+                  world.values =
+                      new ValueFacts(
+                          List.of(), ValueFacts.Copies.NONE, List.of(), "disk I/O error")),
           on(
               FindingCode.VALUES_TOO_LARGE,
               "the table all.prices of office does not fit (a limit)",
-              world -> world.values = new ValueFacts(List.of(), pricesAtALimit(), List.of(), "")),
+              world -> world.values = copies(1, 0, 0)),
+          on(
+              FindingCode.VALUES_INCOMPLETE,
+              "the table all.prices of office is incomplete (a limit); the same holds for 2 other"
+                  + " tables",
+              world -> world.values = copies(0, 3, 0)),
+          on(
+              FindingCode.VALUES_OVERDUE,
+              "the table all.prices of office is overdue",
+              world -> world.values = copies(0, 0, 1)),
           on(
               FindingCode.VALUES_UNREPEATED,
               "the table all.prices of office was not repeated (a limit)",
-              world -> world.values = new ValueFacts(List.of(), List.of(), pricesAtALimit(), "")),
+              world ->
+                  world.values =
+                      new ValueFacts(List.of(), ValueFacts.Copies.NONE, pricesAtALimit(), "")),
           on(FindingCode.STREAMS_NEARLY_FULL, "take 75%", world -> world.streamShare = 0.75),
           on(
               FindingCode.LEAF_FILLS_RETENTION,
@@ -857,16 +870,33 @@ final class FindingsTest {
     var behind = new ValueFacts.Paused("all.prices", List.of("shop-1"), List.of("shop-2"));
     var replaced = new ValueFacts.Paused("all.taxes", List.of(), List.of());
 
-    assertThat(ValueRules.of(pausing(absent)).getFirst().cause())
+    assertThat(ValueRules.of(pausing(absent), false).getFirst().cause())
         .endsWith("until it has been compared with shop-1, shop-2");
-    assertThat(ValueRules.of(pausing(behind)).getFirst().cause())
+    assertThat(ValueRules.of(pausing(behind), false).getFirst().cause())
         .endsWith("the newer messages that are at shop-2");
-    assertThat(ValueRules.of(pausing(absent, replaced)).getFirst().remedy())
+    assertThat(ValueRules.of(pausing(absent, replaced), false).getFirst().remedy())
         .endsWith("'sorcha-peer values replace all.taxes FILE'");
   }
 
+  @Test
+  void nodeThatCatchesUpReportsOnlyTablesThatDoNotFit() {
+    assertThat(ValueRules.of(copies(1, 1, 1), true))
+        .map(Finding::code)
+        .containsExactly(FindingCode.VALUES_TOO_LARGE);
+  }
+
+  private static ValueFacts copies(int oversized, int incomplete, int overdue) {
+    var copies = new ValueFacts.Copies(tables(oversized), tables(incomplete), tables(overdue));
+    return new ValueFacts(List.of(), copies, List.of(), "");
+  }
+
+  private static Optional<ValueFacts.Affected> tables(int count) {
+    return Optional.of(new ValueFacts.Affected(pricesAtALimit().getFirst(), count))
+        .filter(_ -> count > 0);
+  }
+
   private static ValueFacts pausing(ValueFacts.Paused... tables) {
-    return new ValueFacts(List.of(tables), List.of(), List.of(), "");
+    return new ValueFacts(List.of(tables), ValueFacts.Copies.NONE, List.of(), "");
   }
 
   private static List<ValueFacts.Problem> pricesAtALimit() {

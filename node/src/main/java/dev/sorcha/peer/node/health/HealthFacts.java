@@ -25,6 +25,7 @@ import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.network.MemberStatus;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.order.Origin;
+import dev.sorcha.peer.node.values.Table;
 import dev.sorcha.peer.node.values.Values;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -139,17 +142,35 @@ final class HealthFacts {
     Origin own = node.topics().originOf(values.ownId());
     return new ValueFacts(
         facts.paused().stream().map(topic -> pausedOf(topic, facts)).toList(),
-        facts.oversized().entrySet().stream()
-            .map(it ->
-                new ValueFacts.Problem(
-                    it.getKey().topic(),
-                    node.topics().originOf(it.getKey().origin()).label(),
-                    it.getValue()))
-            .toList(),
+        new ValueFacts.Copies(
+            affected(facts.survey().oversized(), table -> table.notes().excess()),
+            affected(facts.survey().incomplete(), HealthFacts::lackOf),
+            affected(
+                facts.survey().unexplained(),
+                table ->
+                    "last confirmed at "
+                        + Instant.ofEpochMilli(table.confirmedAt())
+                            .truncatedTo(ChronoUnit.SECONDS))),
         facts.unrepeated().entrySet().stream()
             .map(it -> new ValueFacts.Problem(it.getKey(), own.label(), it.getValue()))
             .toList(),
         facts.problem());
+  }
+
+  private Optional<ValueFacts.Affected> affected(
+      Values.Tally tables, Function<Table, String> detail) {
+    return tables
+        .first()
+        .map(first -> {
+          String origin = node.topics().originOf(first.id().origin()).label();
+          return new ValueFacts.Affected(
+              new ValueFacts.Problem(first.id().topic(), origin, detail.apply(first)),
+              tables.count());
+        });
+  }
+
+  private static String lackOf(Table table) {
+    return table.snapshotAt() == 0 ? "only changes have arrived" : "a change is missing";
   }
 
   private ValueFacts.Paused pausedOf(String topic, Values.Facts facts) {

@@ -59,6 +59,13 @@ public final class StoreException extends Exception {
     return failure;
   }
 
+  /** The same without a cause. */
+  public static StoreException temporary(String message) {
+    var failure = new StoreException(message);
+    failure.isTemporary = true;
+    return failure;
+  }
+
   public boolean isTemporary() {
     return isTemporary;
   }

@@ -119,6 +119,7 @@ public final class MetricReference {
     metrics.watchCompression(() -> 0);
     RESOURCES.forEach(resource -> metrics.watchResource(resource, () -> 0, () -> 0));
     metrics.watchSpans(() -> 0, () -> 0, () -> 0);
+    metrics.watchTables(() -> 0, () -> 0, () -> 0);
     metrics.subscribersLag(List.of(Facts.Backlog.none("any")));
     return metrics;
   }

@@ -252,6 +252,22 @@ public final class Metrics implements AutoCloseable {
     lostSpans("not_exported", refused);
   }
 
+  /** Adds the numbers of this node's copies of tables that have each problem. */
+  public void watchTables(LongSupplier oversized, LongSupplier incomplete, LongSupplier overdue) {
+    tableProblems("oversized", oversized);
+    tableProblems("incomplete", incomplete);
+    tableProblems("overdue", overdue);
+  }
+
+  private void tableProblems(String problem, LongSupplier count) {
+    Gauge.builder("value.table.problems", count::getAsLong)
+        .tag("problem", problem)
+        .description(
+            "Copies of tables of values that have met a limit, missed a change, or missed two"
+                + " repeats")
+        .register(registry);
+  }
+
   /** Sets the source of the message counters. */
   public void watchMessages(Supplier<MessageCounts> counts) {
     messages.watch(counts);

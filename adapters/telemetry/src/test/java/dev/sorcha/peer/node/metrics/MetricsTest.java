@@ -276,6 +276,17 @@ final class MetricsTest {
   }
 
   @Test
+  void countsTablesByTheirProblem() {
+    metrics.watchTables(() -> 1, () -> 2, () -> 3);
+
+    assertThat(metrics.scrape().lines())
+        .contains(
+            "value_table_problems{problem=\"oversized\"} 1.0",
+            "value_table_problems{problem=\"incomplete\"} 2.0",
+            "value_table_problems{problem=\"overdue\"} 3.0");
+  }
+
+  @Test
   void countsMessages() {
     metrics.watchMessages(() -> new MessageCounts(1, 2, 3, 4, 5, 6));
 

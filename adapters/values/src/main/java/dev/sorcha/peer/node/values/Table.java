@@ -22,7 +22,28 @@ public record Table(
     long confirmedAt,
     long snapshotAt,
     boolean isClaimed,
-    Totals totals) {
+    Totals totals,
+    Notes notes) {
+
+  /** Whether a table has rows on this node. Otherwise only its state is remembered. */
+  public enum Presence {
+    STORED,
+    /** There was no room for its first snapshot. */
+    REFUSED,
+    /** Its version keeps older messages from bringing it back. */
+    DROPPED
+  }
+
+  /**
+   * What limits and health checks need to know about a table.
+   *
+   * @param application the one whose share an own table uses; empty until a named one writes it
+   * @param excess the limit that has kept out a message since the last stored snapshot, or empty
+   * @param repeatMillis how often the owner has promised to repeat its snapshot, or 0
+   */
+  public record Notes(Presence presence, String application, String excess, long repeatMillis) {
+    static final Notes NONE = new Notes(Presence.STORED, "", "", 0);
+  }
 
   /**
    * Sums over the rows of a table.
@@ -44,12 +65,21 @@ public record Table(
 
   /** Returns a table of which nothing is known. */
   static Table unknown(TableId id) {
-    return new Table(id, id.origin(), Integer.MIN_VALUE, 0, false, 0, 0, false, Totals.NONE);
+    return new Table(
+        id, id.origin(), Integer.MIN_VALUE, 0, false, 0, 0, false, Totals.NONE, Notes.NONE);
   }
 
   /** Whether this node has accepted a message of it. */
   public boolean isKnown() {
     return version > 0;
+  }
+
+  boolean takesRoom() {
+    return isKnown() && notes.presence() == Presence.STORED;
+  }
+
+  boolean isDropped() {
+    return notes.presence() == Presence.DROPPED;
   }
 
   /** Whether the values go back to a snapshot of the signer, so that they have been complete. */
@@ -64,16 +94,55 @@ public record Table(
 
   Table with(Totals other) {
     return new Table(
-        id, signer, generation, version, isComplete, confirmedAt, snapshotAt, isClaimed, other);
+        id,
+        signer,
+        generation,
+        version,
+        isComplete,
+        confirmedAt,
+        snapshotAt,
+        isClaimed,
+        other,
+        notes);
   }
 
   Table withGeneration(int rank) {
     return new Table(
-        id, signer, rank, version, isComplete, confirmedAt, snapshotAt, isClaimed, totals);
+        id, signer, rank, version, isComplete, confirmedAt, snapshotAt, isClaimed, totals, notes);
   }
 
   Table withClaim(boolean claims) {
     return new Table(
-        id, signer, generation, version, isComplete, confirmedAt, snapshotAt, claims, totals);
+        id,
+        signer,
+        generation,
+        version,
+        isComplete,
+        confirmedAt,
+        snapshotAt,
+        claims,
+        totals,
+        notes);
+  }
+
+  Table withApplication(String name) {
+    var other = new Notes(notes.presence(), name, notes.excess(), notes.repeatMillis());
+    return new Table(
+        id,
+        signer,
+        generation,
+        version,
+        isComplete,
+        confirmedAt,
+        snapshotAt,
+        isClaimed,
+        totals,
+        other);
+  }
+
+  Table dropped() {
+    var other = new Notes(Presence.DROPPED, "", "", 0);
+    return new Table(
+        id, signer, generation, version, false, confirmedAt, 0, false, Totals.NONE, other);
   }
 }

@@ -18,7 +18,8 @@ import org.sqlite.SQLiteErrorCode;
  * The connection to {@code values.db}, which threads use in turn.
  *
  * <p>All changes go into one open transaction, in which readers see them at once. Any error undoes
- * it, and the follower then begins again from the last commit, as it does after a crash.
+ * it, and the follower then begins again from the last commit, as it does after a crash. Meanwhile
+ * {@link ShownTables} keeps readers from the older state.
  */
 final class ValueFile implements AutoCloseable {
 
@@ -34,6 +35,12 @@ final class ValueFile implements AutoCloseable {
     T on(ValueRows rows) throws SQLException;
   }
 
+  /** A reader's queries, which must pass the state of each table through {@code shown}. */
+  interface Reading<T> {
+    T with(ShownTables shown) throws StoreException;
+  }
+
+  private final ShownTables shown = new ShownTables();
   private final Database database;
   private final FileIdentity folder;
   private final Runnable onFailure;
@@ -58,6 +65,46 @@ final class ValueFile implements AutoCloseable {
 
   <T> T query(Query<T> query) throws StoreException {
     return use(on -> query.on(new ValueRows(on)));
+  }
+
+  /** Runs several queries with no change between them. */
+  <T> T read(Reading<T> reading) throws StoreException {
+    lock.lock();
+    try {
+      return reading.with(shown);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Saves the state of a table, and then makes the changes of its rows. */
+  <T> T change(Table after, Query<T> ofRows) throws StoreException {
+    return change(rows -> {
+      rows.save(after);
+      T result = ofRows.on(rows);
+      shown.onChanged(after);
+      return result;
+    });
+  }
+
+  /** Lets readers in, because the tables have the effect of all stored messages. */
+  void onReplayed() {
+    lock.lock();
+    try {
+      shown.onReplayed();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether readers lack tables that applying the messages again would give back. */
+  boolean needsReplay() {
+    lock.lock();
+    try {
+      return shown.isBehind() && !isDamaged;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Makes changes that readers see together. Only the worker's thread calls it. */
@@ -91,6 +138,7 @@ final class ValueFile implements AutoCloseable {
     change(rows -> {
       rows.commit(progress);
       hasChanges = false;
+      shown.onCommitted();
       return true;
     });
   }
@@ -144,6 +192,7 @@ final class ValueFile implements AutoCloseable {
       boolean deletes = isDamaged && folder.lost().isEmpty();
       abandon();
       if (deletes) {
+        shown.onFileDeleted();
         Database.delete(database.file());
       }
       isDamaged = false;
@@ -171,6 +220,7 @@ final class ValueFile implements AutoCloseable {
       connection = null;
       hasChanges = false;
       hasFailed = true;
+      shown.onUndone();
     } finally {
       lock.unlock();
     }

@@ -12,7 +12,6 @@ import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.order.Origin;
 import java.sql.SQLException;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -108,14 +107,35 @@ final class ValueFollower {
     long end = index.last();
     TopicIndex.Page page = index.read(new MessageSelection(patterns, false), cursor);
     for (IndexEntry entry : page.entries()) {
-      source.forEach(entry, this::apply);
-      cursor = entry.last();
-      unsavedEnvelopes++;
+      apply(entry);
       commitIfDue();
     }
     cursor = page.scannedThrough();
     commitIfDue();
     return cursor >= end;
+  }
+
+  /**
+   * Applies some messages without a commit, until readers have the tables back that they had.
+   * Returns whether it has done that, or has reached the end of the index.
+   */
+  boolean regain() throws StoreException {
+    long end = index.last();
+    TopicIndex.Page page = index.read(new MessageSelection(patterns, false), cursor);
+    for (IndexEntry entry : page.entries()) {
+      if (!file.needsReplay()) {
+        return true;
+      }
+      apply(entry);
+    }
+    cursor = page.scannedThrough();
+    return cursor >= end;
+  }
+
+  private void apply(IndexEntry entry) throws StoreException {
+    source.forEach(entry, this::apply);
+    cursor = entry.last();
+    unsavedEnvelopes++;
   }
 
   /** Applies a message, which may have been applied before. */
@@ -129,10 +149,10 @@ final class ValueFollower {
       } catch (TableJson.MalformedException _) {
         return;
       }
-    } else if (isOwn && message.isRetired() && !before.isKnown()) {
+    } else if (isOwn && message.isRetired() && !before.isKnown() && !before.isDropped()) {
       // This machine has replaced the table's owner, and its operator must learn of the pause.
       file.change(rows -> {
-        if (ValueRule.usageExcess(rows.usage(context.ownId()), 0).isEmpty()) {
+        if (Room.ownExcess(rows.roomByApplication(context.ownId()), "", 1).isEmpty()) {
           rows.save(before);
         }
         return true;
@@ -165,26 +185,16 @@ final class ValueFollower {
     Difference planned =
         file.query(rows -> Difference.of(rows, before, entriesOf(message), replaces, changed));
     // The writer has checked this node's own tables, which no later growth of others may break.
-    Optional<String> excess =
-        isOwn
-            ? Optional.empty()
-            : file.query(rows -> excess(rows, before, planned, ValueRule.MAX_TABLE_BYTES));
-    status.onJudged(message.table(), excess);
-    Table after = ValueRule.after(before, message, excess.isEmpty());
-    return file.change(rows -> {
-      if (excess.isEmpty()) {
-        status.recentChanges().add(before, after.with(planned.totals()), changed);
-        rows.save(after.with(planned.totals()));
-        return planned.size() == 0 ? 0 : write(rows, before, entriesOf(message), replaces);
-      }
-      if (!ValueRule.startsAfresh(before, message)) {
-        rows.save(after);
-      } else if (before.isKnown()) {
-        rows.save(after.with(Table.Totals.NONE));
-        return write(rows, before, Collections.emptyIterator(), true);
-      }
-      return 0;
-    });
+    Optional<String> excess = isOwn ? Optional.empty() : excess(before, planned.totals());
+    Table after = ValueRule.after(before, message, excess);
+    status.onStored(before, after, context.wallClock().millis());
+    if (excess.isPresent() || after.isDropped()) {
+      return file.change(after, _ -> before.totals().keys() - after.totals().keys());
+    }
+    status.recentChanges().add(before, after.with(planned.totals()), changed);
+    return file.change(
+        after.with(planned.totals()),
+        rows -> planned.size() == 0 ? 0 : write(rows, before, entriesOf(message), replaces));
   }
 
   private static Iterator<Entry> entriesOf(TableMessage message) {
@@ -196,17 +206,31 @@ final class ValueFollower {
     return Difference.of(rows, table, entries, replaces, rows.entries(table.id())::apply).size();
   }
 
-  /** Returns the limit that a table would exceed after some changes. Shrinking needs no room. */
-  static Optional<String> excess(
-      ValueRows rows, Table table, Difference changes, long maxMessageBytes) throws SQLException {
-    long growth =
-        changes.totals().bytes()
-            - table.totals().bytes()
-            + (table.isKnown() ? 0 : ValueRule.TABLE_OVERHEAD_BYTES);
-    Optional<String> ofTable = ValueRule.tableExcess(changes.totals(), maxMessageBytes);
-    return ofTable.isPresent() || growth <= 0
-        ? ofTable
-        : ValueRule.usageExcess(rows.usage(table.id().origin()), growth);
+  /** Returns the limit that a copy would exceed with other rows. Shrinking needs no room. */
+  private Optional<String> excess(Table table, Table.Totals totals) throws StoreException {
+    long growth = Room.of(totals) - Room.of(table);
+    Optional<String> ofTable = ValueRule.tableExcess(totals, ValueRule.MAX_TABLE_BYTES);
+    if (ofTable.isPresent() || growth <= 0) {
+      return ofTable;
+    }
+    PeerId origin = table.id().origin();
+    PeerId own = context.ownId();
+    boolean isLeaf = context.origins().apply(origin).leaf().isPresent();
+    return Room.copyExcess(file.query(rows -> rows.roomOfCopies(origin, own)), isLeaf, growth);
+  }
+
+  /** Deletes a table on this node alone. */
+  void drop(Table table) throws StoreException {
+    file.change(table.dropped(), _ -> true);
+    commit();
+    status.onStored(table, table.dropped(), context.wallClock().millis());
+    status.onChanged();
+    status.onOwnTableChanged();
+  }
+
+  /** Counts one of this node's tables toward an application's share. */
+  void charge(Table table, String application) throws StoreException {
+    file.change(table.withApplication(application), _ -> true);
   }
 
   /** Makes this node the owner of one of its tables. */

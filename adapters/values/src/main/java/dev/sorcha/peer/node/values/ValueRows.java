@@ -11,7 +11,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -71,7 +73,31 @@ final class ValueRows {
                 member TEXT NOT NULL,
                 PRIMARY KEY (topic, member)
               ) STRICT, WITHOUT ROWID;
+              -- Table.Notes describes these. They are NULL until a row of version 1 is saved again.
+              ALTER TABLE tables ADD COLUMN presence TEXT;
+              ALTER TABLE tables ADD COLUMN application TEXT;
+              ALTER TABLE tables ADD COLUMN excess TEXT;
+              ALTER TABLE tables ADD COLUMN repeat_millis INTEGER;
+              CREATE INDEX absent_tables ON tables (presence) WHERE presence != 'STORED';
+              -- In the tree of the keys, a large value would be read for each comparison with its key.
+              ALTER TABLE entries RENAME TO old_entries;
+              CREATE TABLE entries (
+                table_number INTEGER NOT NULL,
+                key BLOB NOT NULL,
+                checksum INTEGER NOT NULL,
+                value BLOB NOT NULL,
+                UNIQUE (table_number, key)
+              ) STRICT;
+              INSERT INTO entries SELECT table_number, key, checksum, value FROM old_entries;
+              DROP TABLE old_entries;
               """));
+
+  /** So many dropped tables are remembered, and as many refused ones. */
+  static final int MAX_ABSENT_TABLES = 8_192;
+
+  private static final String IS_STORED = "coalesce(presence, 'STORED') = 'STORED'";
+  private static final String IS_NOT_DROPPED = "presence IS NOT 'DROPPED'";
+  private static final String SUM_OF_ROOM = "sum(bytes + " + Room.TABLE_OVERHEAD_BYTES + ")";
 
   /** A scan holds so many rows, or rows of so many bytes and one more. */
   private static final int PAGE_ROWS = 512;
@@ -111,17 +137,22 @@ final class ValueRows {
     Sql.execute(on, "COMMIT");
   }
 
+  /** Returns a table even if it was dropped, which the lists leave out. */
   Optional<Table> table(TableId id) throws SQLException {
     return select("topic = ? AND origin = ?", id.topic(), id.origin().hex()).stream().findFirst();
   }
 
   List<Table> tablesOf(PeerId origin) throws SQLException {
-    return select("origin = ? ORDER BY topic", origin.hex());
+    return select(IS_STORED + " AND origin = ? ORDER BY topic", origin.hex());
   }
 
   /** Returns the next tables, by topic and origin. */
   List<Table> tablesAfter(String topic, String origin, int max) throws SQLException {
-    return select("(topic, origin) > (?, ?) ORDER BY topic, origin LIMIT ?", topic, origin, max);
+    return select(
+        IS_NOT_DROPPED + " AND (topic, origin) > (?, ?) ORDER BY topic, origin LIMIT ?",
+        topic,
+        origin,
+        max);
   }
 
   private List<Table> select(String condition, Object... values) throws SQLException {
@@ -139,15 +170,37 @@ final class ValueRows {
         row.getLong(8),
         row.getLong(9),
         row.getBoolean(10),
-        new Table.Totals(row.getInt(11), row.getLong(12), row.getLong(13)));
+        new Table.Totals(row.getInt(11), row.getLong(12), row.getLong(13)),
+        row.getString(15) == null
+            ? Table.Notes.NONE
+            : new Table.Notes(
+                Table.Presence.valueOf(row.getString(15)),
+                row.getString(16),
+                row.getString(17),
+                row.getLong(18)));
   }
 
+  /** Saves the state of a table. If it has no rows on this node, any that it had are deleted. */
   void save(Table table) throws SQLException {
+    Table.Notes notes = table.notes();
+    if (notes.presence() != Table.Presence.STORED) {
+      // It gets the highest number, so the table that has been absent longest is forgotten first.
+      delete(table.id());
+      Sql.update(
+          on,
+          """
+          DELETE FROM tables WHERE number IN (
+            SELECT number FROM tables WHERE presence != 'STORED' AND presence = ?
+            ORDER BY number DESC LIMIT -1 OFFSET ?)
+          """,
+          notes.presence().name(),
+          MAX_ABSENT_TABLES - 1);
+    }
     Sql.update(
         on,
         """
         REPLACE INTO tables VALUES ((SELECT number FROM tables WHERE topic = ?1 AND origin = ?2),
-          ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)
+          ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?17, ?13, ?14, ?15, ?16)
         """,
         withChecksum(
             table.id().topic(),
@@ -161,7 +214,11 @@ final class ValueRows {
             table.isClaimed() ? 1 : 0,
             table.totals().keys(),
             table.totals().bytes(),
-            table.totals().checksum()));
+            table.totals().checksum(),
+            notes.presence().name(),
+            notes.application(),
+            notes.excess(),
+            notes.repeatMillis()));
   }
 
   /** One wrong bit in a version could otherwise make a node ignore a table for good. */
@@ -169,14 +226,18 @@ final class ValueRows {
     return Stream.concat(Stream.of(columns), Stream.of(checksumOf(List.of(columns)))).toArray();
   }
 
-  /** The last column covers all others but the first. */
+  /** The checksum covers all other columns that have a value, except the first. */
   private static void requireIntact(ResultSet row) throws SQLException {
+    int checksum = row.findColumn("row_checksum");
     int last = row.getMetaData().getColumnCount();
     List<String> columns = new ArrayList<>();
-    for (int i = 2; i < last; i++) {
-      columns.add(String.valueOf(row.getString(i)));
+    for (int i = 2; i <= last; i++) {
+      String text = row.getString(i);
+      if (i != checksum && text != null) {
+        columns.add(text);
+      }
     }
-    if (checksumOf(columns) != row.getLong(last)) {
+    if (checksumOf(columns) != row.getLong(checksum)) {
       throw damage();
     }
   }
@@ -218,10 +279,23 @@ final class ValueRows {
     Sql.update(on, "REPLACE INTO compared VALUES (?, ?)", topic, member.hex());
   }
 
-  ValueRule.Usage usage(PeerId origin) throws SQLException {
-    String sum = "SELECT sum(bytes + " + ValueRule.TABLE_OVERHEAD_BYTES + ") FROM tables";
-    return new ValueRule.Usage(
-        Sql.number(on, sum + " WHERE origin = ?", origin.hex()), Sql.number(on, sum));
+  /** The room that the tables of an origin take, by application. */
+  Map<String, Long> roomByApplication(PeerId origin) throws SQLException {
+    Map<String, Long> used = new HashMap<>();
+    Sql.each(
+        on,
+        "SELECT coalesce(application, ''), %s FROM tables WHERE %s AND origin = ? GROUP BY 1"
+            .formatted(SUM_OF_ROOM, IS_STORED),
+        row -> used.put(row.getString(1), row.getLong(2)),
+        origin.hex());
+    return used;
+  }
+
+  Room.Copies roomOfCopies(PeerId origin, PeerId ownId) throws SQLException {
+    String sum = "SELECT " + SUM_OF_ROOM + " FROM tables WHERE " + IS_STORED;
+    return new Room.Copies(
+        Sql.number(on, sum + " AND origin = ?", origin.hex()),
+        Sql.number(on, sum + " AND origin != ?", ownId.hex()));
   }
 
   /** Returns the rows of a table. It must be saved before they are changed. */
@@ -316,7 +390,15 @@ final class ValueRows {
       } else {
         byte[] value = entry.value().get().toByteArray();
         Sql.update(
-            on, "REPLACE INTO entries VALUES (?, ?, ?, ?)", number, key, value, entry.checksum());
+            on,
+            """
+            INSERT INTO entries VALUES (?1, ?2, ?3, ?4)
+            ON CONFLICT DO UPDATE SET checksum = ?3, value = ?4
+            """,
+            number,
+            key,
+            entry.checksum(),
+            value);
       }
     }
 

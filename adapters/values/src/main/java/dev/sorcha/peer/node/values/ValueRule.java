@@ -20,14 +20,11 @@ public final class ValueRule {
   /** A request to replace a table holds an object for each key. */
   public static final int MAX_KEYS = 250_000;
 
-  public static final long MAX_ORIGIN_BYTES = 32 << 20;
-  public static final long MAX_TOTAL_BYTES = 256 << 20;
-
-  /** What each table counts toward those two beside its values, which limits their number. */
-  static final int TABLE_OVERHEAD_BYTES = 4 << 10;
-
-  /** The highest version that a caller may name. It leaves room for all later writes. */
+  /** The highest version that a caller may name for any table. It leaves room for later writes. */
   public static final long MAX_KNOWN_VERSION = MessageMarks.MAX / 2;
+
+  /** How far a caller's version may be ahead beyond that: the steps of 70,000 forgotten writes. */
+  private static final long MAX_VERSION_LEAD = 1L << 32;
 
   /** It keeps one jump of the clock from carrying a version far ahead. */
   private static final long MAX_VERSION_STEP = 60_000;
@@ -57,9 +54,6 @@ public final class ValueRule {
     UPDATE
   }
 
-  /** The bytes of all tables of one origin, and of all origins, with their overhead. */
-  record Usage(long originBytes, long totalBytes) {}
-
   static Effect effectOf(Table table, TableMessage message) {
     long base = message.marks().tableBase();
     if (message.isRetired()
@@ -75,10 +69,25 @@ public final class ValueRule {
         || message.version() < table.version()) {
       return Effect.NONE;
     }
+    boolean isNewer = message.version() > table.version();
     if (message.isSnapshot()) {
-      return Effect.REPLACE;
+      boolean isReplayed = table.isDropped() && !isNewer && message.time() <= table.confirmedAt();
+      return isReplayed ? Effect.NONE : Effect.REPLACE;
     }
-    return message.version() > table.version() ? Effect.UPDATE : Effect.NONE;
+    return isNewer && table.notes().presence() != Table.Presence.REFUSED
+        ? Effect.UPDATE
+        : Effect.NONE;
+  }
+
+  /** Whether a reader that has seen the other state of a table would see it go back. */
+  static boolean isOlder(Table table, Table other) {
+    int rank = compare(table.signer(), table.generation(), other);
+    if (rank != 0) {
+      return rank < 0;
+    }
+    return table.version() == other.version()
+        ? other.isComplete() && !table.isComplete() && !table.isDropped()
+        : table.version() < other.version();
   }
 
   /** A newer key outranks every version, because the thief of an old one may have chosen any. */
@@ -100,23 +109,39 @@ public final class ValueRule {
   /**
    * Returns a table after a message that has an effect.
    *
-   * @param isStored whether the rows have taken the message's values, which a limit can prevent
+   * @param excess the limit that keeps the rows from taking the message's values, if any
    */
-  static Table after(Table table, TableMessage message, boolean isStored) {
+  static Table after(Table table, TableMessage message, Optional<String> excess) {
     boolean isFresh = startsAfresh(table, message);
     boolean continues =
         !isFresh && table.isComplete() && message.marks().tableBase() == table.version();
+    boolean storesSnapshot = excess.isEmpty() && message.isSnapshot();
+    boolean hasRows = excess.isEmpty() || (!isFresh && table.takesRoom());
     long earlierSnapshotAt = isFresh ? 0 : table.snapshotAt();
-    return new Table(
-        table.id(),
-        message.signer(),
-        message.generation(),
-        message.version(),
-        isStored && (message.isSnapshot() || continues),
-        message.time(),
-        isStored && message.isSnapshot() ? message.time() : earlierSnapshotAt,
-        table.isClaimed() && !isFresh,
-        table.totals());
+    Table.Notes notes = table.notes();
+    Table after =
+        new Table(
+            table.id(),
+            message.signer(),
+            message.generation(),
+            message.version(),
+            storesSnapshot || (excess.isEmpty() && continues),
+            message.time(),
+            storesSnapshot ? message.time() : earlierSnapshotAt,
+            table.isClaimed() && !isFresh,
+            hasRows ? table.totals() : Table.Totals.NONE,
+            new Table.Notes(
+                hasRows ? Table.Presence.STORED : Table.Presence.REFUSED,
+                notes.application(),
+                excess.orElse(storesSnapshot ? "" : notes.excess()),
+                message.isSnapshot() ? message.repeatMillis() : notes.repeatMillis()));
+    return message.dropsTable() ? after.dropped() : after;
+  }
+
+  /** The highest version that a caller may name. It is never below the table's own. */
+  static long maxKnownVersion(Table table) {
+    long ahead = Math.min(table.version() + MAX_VERSION_LEAD, MessageMarks.MAX / 4 * 3);
+    return Math.max(table.version(), Math.max(MAX_KNOWN_VERSION, ahead));
   }
 
   /**
@@ -156,9 +181,24 @@ public final class ValueRule {
     return table.isClaimed() && table.isComplete() && compare(ownKey, generation, table) > 0;
   }
 
-  /** A clock that was set back must not stop the repeats, so the distance counts both ways. */
-  static boolean isRepeatDue(Table table, Duration interval, long now) {
-    return Math.abs(now - table.snapshotAt()) >= interval.toMillis();
+  /**
+   * Readers expect a repeat after the interval that the last snapshot named, so a longer one takes
+   * effect only after that. A clock that was set back must not stop the repeats, so the distance
+   * counts both ways.
+   *
+   * @param interval empty for never
+   */
+  static boolean isRepeatDue(Table table, Optional<Duration> interval, long now) {
+    long age = Math.abs(now - table.snapshotAt());
+    long promised = table.notes().repeatMillis();
+    return (promised > 0 && age >= promised)
+        || interval.filter(it -> age >= it.toMillis()).isPresent();
+  }
+
+  /** Whether two of the repeats that the owner has promised are missing. */
+  static boolean isOverdue(Table table, long now) {
+    long promised = table.notes().repeatMillis();
+    return promised > 0 && table.confirmedAt() < now - 2 * promised;
   }
 
   /** Returns why a table cannot have these rows, if one message may have so many bytes. */
@@ -171,20 +211,6 @@ public final class ValueRule {
     }
     return bytes > maxBytes
         ? Optional.of("table: %d bytes of JSON (expected: at most %d)".formatted(bytes, maxBytes))
-        : Optional.empty();
-  }
-
-  /** Returns why the tables cannot grow by so many bytes. */
-  static Optional<String> usageExcess(Usage usage, long growthBytes) {
-    if (usage.originBytes() + growthBytes > MAX_ORIGIN_BYTES) {
-      return Optional.of(
-          "tables of one origin: %d bytes (expected: at most %d)"
-              .formatted(usage.originBytes() + growthBytes, MAX_ORIGIN_BYTES));
-    }
-    return usage.totalBytes() + growthBytes > MAX_TOTAL_BYTES
-        ? Optional.of(
-            "tables of all origins: %d bytes (expected: at most %d)"
-                .formatted(usage.totalBytes() + growthBytes, MAX_TOTAL_BYTES))
         : Optional.empty();
   }
 }

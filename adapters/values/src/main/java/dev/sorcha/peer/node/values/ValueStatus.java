@@ -24,8 +24,9 @@ final class ValueStatus {
   private volatile Values.Facts facts = Values.Facts.NONE;
 
   /** Only the worker's thread uses the other fields. */
-  private final Map<TableId, String> oversized = new LinkedHashMap<>();
+  private Values.Survey survey = Values.Survey.NONE;
 
+  private boolean needsSurvey;
   private final Map<String, String> unrepeated = new LinkedHashMap<>();
   private final Map<String, Values.Awaited> awaited = new LinkedHashMap<>();
   private boolean hasChanged;
@@ -40,13 +41,23 @@ final class ValueStatus {
     hasOwnChanged = true;
   }
 
-  /** Notes the limit that a table has met, or that it has fitted. */
-  void onJudged(TableId table, Optional<String> excess) {
-    if (excess.isEmpty()) {
-      oversized.remove(table);
-    } else if (oversized.size() < MAX_NAMED) {
-      oversized.put(table, excess.get());
-    }
+  /** Asks for a survey if a change of a table can have altered its result. */
+  void onStored(Table before, Table after, long millis) {
+    needsSurvey |=
+        before.isComplete() != after.isComplete()
+            || before.takesRoom() != after.takesRoom()
+            || before.notes().presence() != after.notes().presence()
+            || !before.notes().excess().equals(after.notes().excess())
+            || ValueRule.isOverdue(before, millis);
+  }
+
+  boolean needsSurvey() {
+    return needsSurvey;
+  }
+
+  void onSurveyed(Values.Survey result) {
+    survey = result;
+    needsSurvey = false;
   }
 
   void onRepeatFailed(String topic, PublishResult failure) {
@@ -69,7 +80,7 @@ final class ValueStatus {
     awaited.remove(topic);
   }
 
-  void onPublished(String topic) {
+  void onRepeatSettled(String topic) {
     unrepeated.remove(topic);
   }
 
@@ -103,7 +114,7 @@ final class ValueStatus {
         new Values.Facts(
             paused.orElse(facts.paused()),
             new LinkedHashMap<>(awaited),
-            new LinkedHashMap<>(oversized),
+            survey,
             new LinkedHashMap<>(unrepeated),
             problem);
     if (hasChanged) {

@@ -33,10 +33,12 @@ final class ValueWorker implements Worker {
   private final ValueWriter writer;
   private final ValueResumer resumer;
   private final ValueStatus status;
+  private final TableSurvey survey;
   private volatile CompletableFuture<Void> started = new CompletableFuture<>();
   private @Nullable ValueFollower follower;
   private long retryDelay;
   private long retryAt;
+  private boolean isRegaining;
   private volatile boolean isStopping;
 
   ValueWorker(
@@ -55,6 +57,7 @@ final class ValueWorker implements Worker {
     this.writer = writer;
     this.resumer = resumer;
     this.status = status;
+    this.survey = new TableSurvey(context, file, status);
     this.retryAt = context.nanos().getAsLong();
   }
 
@@ -70,8 +73,9 @@ final class ValueWorker implements Worker {
       }
       if (retryAt - now > 0) {
         writer.fail(status.facts().problem());
-        return retryAt - now;
+        return isRegaining ? regain() : retryAt - now;
       }
+      isRegaining = false;
       return topics.isOpen() ? work(open()) : MAX_RETRY_DELAY.toNanos();
     } catch (StoreException | IOException | RuntimeException failure) {
       return isStopping ? end() : onFailure(failure);
@@ -81,10 +85,8 @@ final class ValueWorker implements Worker {
   private ValueFollower open() throws StoreException, IOException {
     if (follower == null || file.hasFailed()) {
       follower = null;
-      if (started.isDone()) {
-        // The tables go back to their last commit, or to nothing, until the replay ends.
-        started = new CompletableFuture<>();
-      }
+      // The tables go back to their last commit, or to nothing, until the replay ends.
+      holdReaders();
       if (file.reopen()) {
         log.warn("{} is damaged; the node rebuilds it from the stored messages", ValueFile.NAME);
       }
@@ -94,6 +96,20 @@ final class ValueWorker implements Worker {
           new ValueFollower(context, topics.index().resultNow(), patterns, source, file, status);
     }
     return follower;
+  }
+
+  /** A few changes fit into memory, so readers keep their values even if the disk is full. */
+  private long regain() throws StoreException, IOException {
+    boolean isIndexed = topics.caughtUp().isDone();
+    if (open().regain()) {
+      if (isIndexed) {
+        file.onReplayed();
+      }
+      isRegaining = false;
+      status.publish(Optional.empty());
+      started.complete(null);
+    }
+    return 0;
   }
 
   private long work(ValueFollower current) throws StoreException {
@@ -106,6 +122,7 @@ final class ValueWorker implements Worker {
       List<String> paused = status.hasOwnChanged() ? paused() : status.facts().paused();
       pause = resumer.work(current, paused, hasResults);
       pause = Math.min(pause, writer.work(current, paused));
+      pause = Math.min(pause, survey.work());
     }
     if (isAtEnd && status.isFailing()) {
       // Only a commit shows that the failure is over.
@@ -113,6 +130,7 @@ final class ValueWorker implements Worker {
     }
     status.publish(status.hasOwnChanged() ? Optional.of(paused()) : Optional.empty());
     if (isAtEnd && isIndexed) {
+      file.onReplayed();
       started.complete(null);
     }
     return Math.clamp(current.untilCommit(), 0, pause);
@@ -129,17 +147,31 @@ final class ValueWorker implements Worker {
   }
 
   private long onFailure(Exception failure) {
+    // Readers wait until it is clear whether they can have their tables back.
+    holdReaders();
     file.abandon();
+    isRegaining = !isRegaining && file.needsReplay();
     if (status.onFailure(Errors.messageOf(failure))) {
       log.error("cannot update the tables of values; the node retries", failure);
       retryDelay = 0;
     }
     status.publish(Optional.empty());
     writer.fail(Errors.messageOf(failure));
-    started.complete(null);
-    retryDelay = Math.clamp(2 * retryDelay, MIN_RETRY_DELAY.toNanos(), MAX_RETRY_DELAY.toNanos());
-    retryAt = context.nanos().getAsLong() + retryDelay;
-    return retryDelay;
+    if (!isRegaining) {
+      started.complete(null);
+    }
+    long now = context.nanos().getAsLong();
+    if (retryAt - now <= 0) {
+      retryDelay = Math.clamp(2 * retryDelay, MIN_RETRY_DELAY.toNanos(), MAX_RETRY_DELAY.toNanos());
+      retryAt = now + retryDelay;
+    }
+    return isRegaining ? 0 : retryAt - now;
+  }
+
+  private void holdReaders() {
+    if (started.isDone()) {
+      started = new CompletableFuture<>();
+    }
   }
 
   private long end() {

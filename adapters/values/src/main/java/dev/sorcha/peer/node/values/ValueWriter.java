@@ -14,6 +14,7 @@ import dev.sorcha.peer.node.topics.envelope.Payload;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.topics.publishing.RequestChain;
+import dev.sorcha.peer.node.values.WriteLimits.Charge;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -43,13 +44,15 @@ final class ValueWriter {
   /** A further message is built only while those in flight have fewer bytes. */
   private static final int MAX_FLYING_BYTES = 1 << 20;
 
-  /** What a message takes beside its payload: its marks, its application and its key. */
-  private static final int MESSAGE_OVERHEAD_BYTES = 256;
-
   /** The name under which repeats are published. */
   private static final String APPLICATION = "values";
 
   private static final String STOPPING = "the node is stopping";
+
+  private static final PublishResult OUTRANKED =
+      new PublishResult.Refused(
+          Report.Refusal.READ_ONLY,
+          "a newer key of this member has written the table; write on the node with that key");
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
@@ -59,10 +62,15 @@ final class ValueWriter {
   /** It is no record, because comparing two would compare all their entries. */
   private static final class Request {
     final Write write;
+
+    /** If present, the request drops this table, and the write is its empty last snapshot. */
+    final Optional<TableId> dropped;
+
     final CompletableFuture<Write.Result> result = new CompletableFuture<>();
 
-    Request(Write write) {
+    Request(Write write, Optional<TableId> dropped) {
       this.write = write;
+      this.dropped = dropped;
     }
   }
 
@@ -78,6 +86,7 @@ final class ValueWriter {
 
     final long time;
     Optional<CompletableFuture<PublishResult>> attempt = Optional.empty();
+    Optional<Charge> charge = Optional.empty();
     boolean mayBeStored;
     long retryAt;
 
@@ -99,6 +108,7 @@ final class ValueWriter {
   private final Supplier<Optional<Duration>> repeatInterval;
   private final ValueFile file;
   private final ValueStatus status;
+  private final WriteLimits limits;
   private final Runnable wake;
   private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
   private final Map<String, Flight> flights = new LinkedHashMap<>();
@@ -126,13 +136,22 @@ final class ValueWriter {
     this.repeatInterval = repeatInterval;
     this.file = file;
     this.status = status;
+    this.limits = new WriteLimits(topics, file);
     this.wake = wake;
     this.checkAt = context.nanos().getAsLong();
     this.examineAt = checkAt;
   }
 
   CompletableFuture<Write.Result> add(Write write) {
-    Request request = new Request(write);
+    return add(new Request(write, Optional.empty()));
+  }
+
+  CompletableFuture<Write.Result> drop(TableId table) {
+    var last = new Write(table.topic(), true, List.of(), 0, false, APPLICATION);
+    return add(new Request(last, Optional.of(table)));
+  }
+
+  private CompletableFuture<Write.Result> add(Request request) {
     if (!requests.offer(request)) {
       return CompletableFuture.completedFuture(busy("too many writes wait; try again"));
     }
@@ -155,18 +174,18 @@ final class ValueWriter {
     Set<String> waiting = new HashSet<>();
     for (Request request : List.copyOf(requests)) {
       String topic = request.write.topic();
-      if (!mayStart(topic) || waiting.contains(topic)) {
+      Optional<TableId> dropped = request.dropped.filter(id -> !isOwn(id));
+      if (dropped.isPresent() && !request.result.isDone()) {
+        request.result.complete(dropHere(follower, dropped.get()));
+      } else if (!mayStart(topic) || waiting.contains(topic)) {
         waiting.add(topic);
       } else if (!request.result.isDone()) {
         start(follower, request).ifPresent(request.result::complete);
         requests.remove(request);
       }
     }
-    Optional<Duration> repeat = repeatInterval.get();
-    if (repeat.isPresent()) {
-      startRepeats(follower, repeat.get(), now);
-    }
-    long pause = repeat.isPresent() && due.isEmpty() ? checkAt - now : Long.MAX_VALUE;
+    startRepeats(follower, repeatInterval.get(), now);
+    long pause = due.isEmpty() ? checkAt - now : Long.MAX_VALUE;
     pause = paused.isEmpty() || !unexamined.isEmpty() ? pause : Math.min(pause, examineAt - now);
     return Math.max(0, flights.isEmpty() ? pause : Math.min(pause, RETRY_INTERVAL.toNanos()));
   }
@@ -192,7 +211,7 @@ final class ValueWriter {
         launch(
             topic,
             new Flight(
-                batchOf(APPLICATION, snapshot, new MessageMarks(0, version, 0)),
+                batchOf(APPLICATION, snapshot, repeating(), new MessageMarks(0, version, 0)),
                 Optional.of(new Write.Done(version, counts, true)),
                 new CompletableFuture<>(),
                 millis));
@@ -213,57 +232,102 @@ final class ValueWriter {
       throws StoreException {
     Write write = request.write;
     Table table = follower.table(new TableId(write.topic(), context.ownId()));
-    if (!write.replaces() && !isOwner(table)) {
-      return Optional.of(new Write.NotOwner(file.query(it -> it.table(table.id())).isPresent()));
+    if (request.dropped.isPresent() ? !exists(table) : !write.replaces() && !isOwner(table)) {
+      return Optional.of(new Write.NotOwner(exists(table)));
     }
     PeerId key = context.signer().id();
     int generation = context.origins().apply(key).generation();
     int rank = ValueRule.compare(key, generation, follower.rankedFor(key, table));
-    if (rank < 0) {
-      // Every node would ignore the message, including this one.
+    // After a newer key, every node would ignore the message, including this one.
+    Optional<PublishResult> refusal =
+        rank < 0 ? Optional.of(OUTRANKED) : limits.refusalIn(write.topic());
+    if (refusal.isPresent()) {
       return Optional.of(
-          new Write.Unpublished(
-              new PublishResult.Refused(
-                  Report.Refusal.READ_ONLY,
-                  "a newer key of this member has written the table; write on the node with that"
-                      + " key")));
+          request.dropped.isPresent()
+              ? dropHere(follower, table.id())
+              : new Write.Unpublished(refusal.get()));
     }
-    TableJson.Writer json = new TableJson.Writer();
-    Difference.Handler collector = write.replaces() ? _ -> {} : json::add;
-    Difference changes =
-        file.query(rows ->
-            Difference.of(rows, table, write.entries().iterator(), write.replaces(), collector));
-    int maxBytes = topics.maxMessageBytes() - MESSAGE_OVERHEAD_BYTES;
+    if (write.knownVersion() > ValueRule.maxKnownVersion(table)) {
+      return Optional.of(
+          new Write.WrongVersion(
+              "version: %d (expected: 0 to %d)"
+                  .formatted(write.knownVersion(), ValueRule.maxKnownVersion(table))));
+    }
+    // The message is built only once it is known to fit.
+    Difference changes = compare(table, write, _ -> {});
+    Charge charge = Charge.of(table, changes.totals(), write.application());
+    List<Charge> flying = flights.values().stream().flatMap(it -> it.charge.stream()).toList();
     Optional<String> excess =
-        file.query(rows -> ValueFollower.excess(rows, table, changes, maxBytes));
+        request.dropped.isPresent()
+            ? Optional.empty()
+            : limits.excess(table, changes.totals(), charge, flying);
     file.requireNothingUndone();
     if (excess.isPresent()) {
       return excess.map(Write.TooLarge::new);
     }
     if (write.isDryRun() || (!write.replaces() && changes.size() == 0)) {
-      return Optional.of(new Write.Done(table.version(), changes.counts(), false));
+      long version = table.isDropped() ? 0 : table.version();
+      return Optional.of(new Write.Done(version, changes.counts(), false));
     }
+    TableJson.Writer json = new TableJson.Writer();
+    Map<String, String> headers = Map.of();
     if (write.replaces()) {
       write.entries().forEach(json::add);
+      headers = request.dropped.isPresent() ? TableMessage.DROPPING : repeating();
+    } else {
+      compare(table, write, json::add);
+      file.requireNothingUndone();
     }
     long now = context.wallClock().millis();
     long version = ValueRule.nextVersion(table, rank > 0, write.knownVersion(), now);
     var marks = new MessageMarks(0, version, write.replaces() ? 0 : table.version());
-    launch(
-        write.topic(),
+    var flight =
         new Flight(
-            batchOf(write.application(), json.end(), marks),
+            batchOf(write.application(), json.end(), headers, marks),
             Optional.of(new Write.Done(version, changes.counts(), true)),
             request.result,
-            now));
+            now);
+    flight.charge = Optional.of(charge);
+    launch(write.topic(), flight);
     return Optional.empty();
   }
 
-  private void startRepeats(ValueFollower follower, Duration interval, long now)
+  private Difference compare(Table table, Write write, Difference.Handler handler)
+      throws StoreException {
+    return file.query(
+        rows -> Difference.of(rows, table, write.entries().iterator(), write.replaces(), handler));
+  }
+
+  private boolean exists(Table table) throws StoreException {
+    return !table.isDropped() && file.query(rows -> rows.table(table.id())).isPresent();
+  }
+
+  private boolean isOwn(TableId id) {
+    return id.origin().equals(context.ownId());
+  }
+
+  private Write.Result dropHere(ValueFollower follower, TableId id) throws StoreException {
+    Table table = follower.table(id);
+    if (!exists(table)) {
+      return new Write.NotOwner(false);
+    }
+    follower.drop(table);
+    if (isOwn(id)) {
+      status.onRepeatSettled(id.topic());
+    }
+    return new Write.Done(table.version(), new Write.Counts(0, 0, table.totals().keys(), 0), false);
+  }
+
+  private Map<String, String> repeating() {
+    return TableMessage.repeating(repeatInterval.get());
+  }
+
+  private void startRepeats(ValueFollower follower, Optional<Duration> interval, long now)
       throws StoreException {
     long millis = context.wallClock().millis();
     if (due.isEmpty() && now - checkAt >= 0) {
-      checkAt = now + Math.min(interval.toNanos() / 4, REPEAT_CHECK_INTERVAL.toNanos());
+      long quarter = interval.map(it -> it.toNanos() / 4).orElse(Long.MAX_VALUE);
+      checkAt = now + Math.min(quarter, REPEAT_CHECK_INTERVAL.toNanos());
       file.query(rows -> rows.tablesOf(context.ownId())).stream()
           .filter(table -> isRepeatDue(table, interval, millis))
           .forEach(table -> due.add(table.id()));
@@ -281,7 +345,7 @@ final class ValueWriter {
         ByteString snapshot = file.query(rows -> rows.snapshot(table));
         file.requireNothingUndone();
         MessageBatch batch =
-            batchOf(APPLICATION, snapshot, new MessageMarks(0, table.version(), 0));
+            batchOf(APPLICATION, snapshot, repeating(), new MessageMarks(0, table.version(), 0));
         launch(
             table.id().topic(),
             new Flight(batch, Optional.empty(), new CompletableFuture<>(), millis));
@@ -289,7 +353,7 @@ final class ValueWriter {
     }
   }
 
-  private boolean isRepeatDue(Table table, Duration interval, long millis) {
+  private boolean isRepeatDue(Table table, Optional<Duration> interval, long millis) {
     return patterns.matches(table.id().topic())
         && isOwner(table)
         && ValueRule.isRepeatDue(table, interval, millis);
@@ -304,10 +368,10 @@ final class ValueWriter {
     return neighbours.hasLink() || !neighbours.leaves().isEmpty();
   }
 
-  private MessageBatch batchOf(String application, ByteString payload, MessageMarks marks) {
+  private MessageBatch batchOf(
+      String application, ByteString payload, Map<String, String> headers, MessageMarks marks) {
     String key = "values-%016x".formatted(context.random().nextLong());
-    return new MessageBatch(
-        application, key, List.of(new MessageContent(payload, Map.of(), marks)));
+    return new MessageBatch(application, key, List.of(new MessageContent(payload, headers, marks)));
   }
 
   private void launch(String topic, Flight flight) {
@@ -331,7 +395,7 @@ final class ValueWriter {
         // After an error, the flight remains, and this is repeated.
         commit(follower, topic, flight);
         flights.remove(topic);
-        status.onPublished(topic);
+        status.onRepeatSettled(topic);
         flight.done.ifPresent(flight.result::complete);
         return;
       }
@@ -377,10 +441,24 @@ final class ValueWriter {
       int generation = context.origins().apply(key).generation();
       Payload payload = Payload.of(content.payload());
       follower.apply(
-          new TableMessage(id, key, generation, false, content.marks(), flight.time, payload));
+          new TableMessage(
+              id,
+              key,
+              generation,
+              false,
+              content.marks(),
+              flight.time,
+              content.headers(),
+              payload));
     }
-    if (flight.done.isPresent() && content.marks().tableBase() == 0) {
-      follower.claim(follower.table(id));
+    Table after = follower.table(id);
+    if (after.takesRoom()) {
+      if (after.notes().application().isEmpty() && flight.charge.isPresent()) {
+        follower.charge(after, flight.charge.get().application());
+      }
+      if (flight.done.isPresent() && content.marks().tableBase() == 0) {
+        follower.claim(follower.table(id));
+      }
     }
     follower.commit();
   }

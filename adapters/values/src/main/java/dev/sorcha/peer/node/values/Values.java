@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -40,22 +41,42 @@ public final class Values implements AutoCloseable {
    */
   public record Awaited(List<PeerId> members, List<PeerId> ahead) {}
 
+  /** A number of tables, with the first of them. */
+  public record Tally(int count, Optional<Table> first) {
+    static final Tally NONE = new Tally(0, Optional.empty());
+
+    Tally plus(Table table) {
+      return new Tally(count + 1, first.or(() -> Optional.of(table)));
+    }
+  }
+
+  /**
+   * What is wrong with this node's copies of tables.
+   *
+   * @param oversized those that have met a limit since their last stored snapshot
+   * @param incomplete those that have missed a change or their first snapshot for other reasons
+   * @param overdue the number of those that lack two repeats
+   * @param unexplained those of them whose owner has been within reach for some minutes
+   */
+  public record Survey(Tally oversized, Tally incomplete, int overdue, Tally unexplained) {
+    public static final Survey NONE = new Survey(Tally.NONE, Tally.NONE, 0, Tally.NONE);
+  }
+
   /**
    * What health checks need to know.
    *
    * @param paused the topics of this node's paused tables
    * @param awaited those of them that can resume without {@code replace}
-   * @param oversized some tables that have met a limit, with its description
    * @param unrepeated some topics whose repeat was refused, with the reason
    * @param problem why the tables do not follow the messages; empty if they do
    */
   public record Facts(
       List<String> paused,
       Map<String, Awaited> awaited,
-      Map<TableId, String> oversized,
+      Survey survey,
       Map<String, String> unrepeated,
       String problem) {
-    public static final Facts NONE = new Facts(List.of(), Map.of(), Map.of(), Map.of(), "");
+    public static final Facts NONE = new Facts(List.of(), Map.of(), Survey.NONE, Map.of(), "");
   }
 
   private final Topics topics;
@@ -94,7 +115,7 @@ public final class Values implements AutoCloseable {
 
   /**
    * Completes when the stored messages are applied after the start or the latest error, or that has
-   * failed. Earlier reads may return a table that is older than one that was read before.
+   * failed. Earlier reads may be refused, so that no table is older than one that was read before.
    */
   public CompletableFuture<Void> started() {
     return worker.started().copy();
@@ -117,28 +138,44 @@ public final class Values implements AutoCloseable {
     return writer.add(write);
   }
 
+  /**
+   * Deletes a table and frees its room, like a {@link #write}. One of this node's own is deleted at
+   * its readers too, if the node may still publish it. A copy returns with its owner's next
+   * message. The result is {@link Write.NotOwner} if the node has no such table.
+   */
+  public CompletableFuture<Write.Result> drop(TableId id) {
+    return writer.drop(id);
+  }
+
   /** Returns what is known about a table; empty if it is unknown. */
   public Optional<Table> table(TableId id) throws StoreException {
-    return file.query(rows -> rows.table(id)).filter(this::isVisible);
+    return file.read(shown -> shown.state(id, stored(id))).filter(this::isVisible);
   }
 
   /** Returns a table with all its values, which take up to {@link ValueRule#MAX_TABLE_BYTES}. */
   public Optional<Content> read(TableId id) throws StoreException {
-    return file.query(rows -> {
-      Optional<Table> table = rows.table(id).filter(this::isVisible);
-      return table.isEmpty()
-          ? Optional.empty()
-          : Optional.of(new Content(table.get(), rows.snapshot(table.get())));
-    });
+    return content(id, table -> rows -> rows.snapshot(table));
   }
 
   /** Returns a table with the value of one key, if it has that. See {@link Entry#keyOf}. */
   public Optional<Content> read(TableId id, ByteString key) throws StoreException {
-    return file.query(rows -> {
-      Optional<Table> table = rows.table(id).filter(this::isVisible);
-      TableJson.Writer json = new TableJson.Writer();
-      rows.entries(id).find(key).ifPresent(json::add);
-      return table.map(it -> new Content(it, json.end()));
+    return content(
+        id,
+        _ ->
+            rows -> {
+              TableJson.Writer json = new TableJson.Writer();
+              rows.entries(id).find(key).ifPresent(json::add);
+              return json.end();
+            });
+  }
+
+  private Optional<Content> content(TableId id, Function<Table, ValueFile.Query<ByteString>> json)
+      throws StoreException {
+    return file.read(shown -> {
+      Optional<Table> table = shown.stateOfRows(id, stored(id)).filter(this::isVisible);
+      return table.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Content(table.get(), file.query(json.apply(table.get()))));
     });
   }
 
@@ -149,12 +186,16 @@ public final class Values implements AutoCloseable {
    */
   public Optional<TableChanges> readChanges(TableId id, String etag, long maxBytes)
       throws StoreException {
-    return file.query(rows -> {
-      Optional<Table> table = rows.table(id).filter(this::isVisible);
+    return file.read(shown -> {
+      Optional<Table> table = shown.stateOfRows(id, stored(id)).filter(this::isVisible);
       return table.isEmpty()
           ? Optional.empty()
-          : status.recentChanges().read(rows, table.get(), etag, maxBytes);
+          : file.query(rows -> status.recentChanges().read(rows, table.get(), etag, maxBytes));
     });
+  }
+
+  private Optional<Table> stored(TableId id) throws StoreException {
+    return file.query(rows -> rows.table(id));
   }
 
   /** Changes alone would show a table in which most keys seem to have no value. */
@@ -180,7 +221,13 @@ public final class Values implements AutoCloseable {
   }
 
   private List<Table> page(String topic, String origin) throws StoreException {
-    return file.query(rows -> rows.tablesAfter(topic, origin, TABLES_PER_PAGE));
+    return file.read(shown -> {
+      List<Table> page = new ArrayList<>();
+      for (Table table : file.query(rows -> rows.tablesAfter(topic, origin, TABLES_PER_PAGE))) {
+        shown.state(table.id(), Optional.of(table)).ifPresent(page::add);
+      }
+      return page;
+    });
   }
 
   /** The origin of this node's own tables. */

@@ -26,9 +26,9 @@ public record Write(
    */
   public Write {
     TopicPatterns.requireTopic(topic);
-    if (knownVersion < 0 || knownVersion > ValueRule.MAX_KNOWN_VERSION) {
+    if (knownVersion < 0) {
       throw new IllegalArgumentException(
-          "version: %d (expected: 0 to %d)".formatted(knownVersion, ValueRule.MAX_KNOWN_VERSION));
+          "version: %d (expected: 0 or more)".formatted(knownVersion));
     }
     entries = entries.stream().sorted(Entry.ORDER).toList();
     for (int i = 0; i < entries.size(); i++) {
@@ -71,6 +71,9 @@ public record Write(
    * @param isPaused whether it once had the table
    */
   public record NotOwner(boolean isPaused) implements Result {}
+
+  /** The caller's version is higher than any that the table can have. */
+  public record WrongVersion(String detail) implements Result {}
 
   /** The table, or all tables together, would exceed a limit. */
   public record TooLarge(String detail) implements Result {}

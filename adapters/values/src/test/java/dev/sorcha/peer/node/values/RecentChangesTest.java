@@ -17,7 +17,16 @@ final class RecentChangesTest {
 
   private static Table table(String topic, long version) {
     return new Table(
-        new TableId(topic, OWNER), OWNER, 0, version, true, 1, 1, false, Table.Totals.NONE);
+        new TableId(topic, OWNER),
+        OWNER,
+        0,
+        version,
+        true,
+        1,
+        1,
+        false,
+        Table.Totals.NONE,
+        Table.Notes.NONE);
   }
 
   private void change(String topic, long from, long to, String... keys) {

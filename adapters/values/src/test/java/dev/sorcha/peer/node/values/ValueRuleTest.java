@@ -36,11 +36,18 @@ final class ValueRuleTest {
   private static TableMessage message(int generation, long version, long base, boolean isRetired) {
     var marks = new MessageMarks(0, version, base);
     return new TableMessage(
-        ID, key(generation), generation, isRetired, marks, NOW, Payload.of(ByteString.EMPTY));
+        ID,
+        key(generation),
+        generation,
+        isRetired,
+        marks,
+        NOW,
+        Map.of(),
+        Payload.of(ByteString.EMPTY));
   }
 
   private static Table tableAt(long version) {
-    return ValueRule.after(Table.unknown(ID), message(0, version, 0, false), true);
+    return ValueRule.after(Table.unknown(ID), message(0, version, 0, false), Optional.empty());
   }
 
   @Test
@@ -67,7 +74,7 @@ final class ValueRuleTest {
         if (effect != ValueRule.Effect.NONE) {
           rows.keySet().removeIf(_ -> effect == ValueRule.Effect.REPLACE);
           apply(sent.entries(), rows);
-          table = ValueRule.after(table, sent.message(), true);
+          table = ValueRule.after(table, sent.message(), Optional.empty());
         }
         Sent expected = history.get(newest);
         assertThat(table.signer()).as("seed %d", seed).isEqualTo(expected.message().signer());
@@ -151,12 +158,5 @@ final class ValueRuleTest {
     assertThat(ValueRule.tableExcess(new Table.Totals(keys + 1, 0, 0), Long.MAX_VALUE)).isPresent();
     assertThat(ValueRule.tableExcess(new Table.Totals(1, bytes + 1, 0), Long.MAX_VALUE))
         .isPresent();
-    for (var usage :
-        List.of(
-            new ValueRule.Usage(ValueRule.MAX_ORIGIN_BYTES - 1, 0),
-            new ValueRule.Usage(0, ValueRule.MAX_TOTAL_BYTES - 1))) {
-      assertThat(ValueRule.usageExcess(usage, 1)).isEmpty();
-      assertThat(ValueRule.usageExcess(usage, 2)).isPresent();
-    }
   }
 }

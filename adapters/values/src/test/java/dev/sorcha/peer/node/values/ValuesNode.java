@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Witness;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StreamMark;
@@ -12,6 +13,8 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreConfig;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.context.AdmittedOrigins;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
@@ -33,6 +36,8 @@ import dev.sorcha.peer.node.worker.SteppedWorker;
 import dev.sorcha.peer.node.worker.Worker;
 import dev.sorcha.peer.support.TestKeys;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,6 +69,11 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   Values values;
   long wallMillis = System.currentTimeMillis();
   boolean isLinked = true;
+  Set<PeerId> linkedLeaves = Set.of();
+  Optional<Duration> repeat = Optional.of(REPEAT);
+
+  /** The headers of this node's last message. */
+  Map<String, String> lastHeaders = Map.of();
 
   /** How the core answers submissions, if it does not accept them. */
   Optional<Report.Refusal> refusal = Optional.empty();
@@ -86,6 +96,10 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   private long nanos;
 
   ValuesNode(Path folder) throws StoreException {
+    this(folder, 100_000);
+  }
+
+  ValuesNode(Path folder, int maxTransactionBytes) throws StoreException {
     file = folder.resolve(ValueFile.NAME);
     admit(SELF, SELF, 0);
     admit(OFFICE, OFFICE, 0);
@@ -98,7 +112,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
             SELF,
             "",
             Set.of(""),
-            100_000,
+            maxTransactionBytes,
             key -> members.getOrDefault(key, Origin.of(key, Optional.empty(), true)),
             this,
             () -> Instant.ofEpochMilli(wallMillis),
@@ -123,8 +137,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   }
 
   private Values open(String patterns) {
-    var opened =
-        new Values(topics, this::read, TopicFilter.parse(patterns), () -> Optional.of(REPEAT));
+    var opened = new Values(topics, this::read, TopicFilter.parse(patterns), () -> repeat);
     worker = new SteppedWorker();
     opened.start(worker);
     return opened;
@@ -141,12 +154,42 @@ final class ValuesNode implements AutoCloseable, Neighbours {
     work();
   }
 
+  /** Changes the file between a stop and a start. */
+  void restartAfter(Sql.Work change) throws StoreException, SQLException {
+    stop();
+    try (Connection on = Database.small(file, ValueRows.SCHEMA).openWriter()) {
+      change.on(on);
+    }
+    restart("*");
+  }
+
+  /** Adds a table that takes so much room, without its rows. */
+  void occupy(EnvelopeSigner origin, String topic, long bytes) throws StoreException, SQLException {
+    var totals = new Table.Totals(0, bytes - Room.TABLE_OVERHEAD_BYTES, 0);
+    var id = new TableId(topic, origin.id());
+    var table = new Table(id, origin.id(), 0, 1, true, 1, 1, false, totals, Table.Notes.NONE);
+    restartAfter(on -> new ValueRows(on).save(table));
+  }
+
+  Write.Result drop(EnvelopeSigner origin, String topic) {
+    CompletableFuture<Write.Result> result = values.drop(new TableId(topic, origin.id()));
+    work();
+    return result.resultNow();
+  }
+
+  void admitLeaf(EnvelopeSigner key, String publishes) {
+    admit(key, key, 0);
+    var rights = new LeafRights(List.of("*"), List.of(publishes));
+    members.compute(key.id(), (_, member) -> member.asLeaf(Optional.of(rights)));
+  }
+
   private CompletableFuture<Report.OfSubmission> submit(Transaction envelope) {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(
           new Report.Refused(envelope.id(), refusal.get(), "refused by the test"));
     }
     published.add(contentOf(parse(envelope)).marks());
+    lastHeaders = contentOf(parse(envelope)).headers();
     store.save(new Change.Accept(envelope, false));
     return CompletableFuture.completedFuture(new Report.Accepted(envelope.id(), 1, false));
   }
@@ -168,6 +211,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
               false,
               content.marks(),
               envelope.header().time(),
+              content.headers(),
               Payload.of(content.payload())));
     }
   }
@@ -186,6 +230,16 @@ final class ValuesNode implements AutoCloseable, Neighbours {
 
   /** Stores a message of another node. Its JSON has single quotes. */
   void receive(EnvelopeSigner from, String topic, long version, long base, String json) {
+    receive(from, topic, version, base, json, Map.of());
+  }
+
+  void receive(
+      EnvelopeSigner from,
+      String topic,
+      long version,
+      long base,
+      String json,
+      Map<String, String> headers) {
     long number = numbers.merge(from.id().hex() + topic, 1L, Long::sum);
     long epoch = from.id().hashCode() & 0xffffffffL;
     var header =
@@ -193,7 +247,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
     var content =
         new MessageContent(
             ByteString.copyFromUtf8(json.replace('\'', '"')),
-            Map.of(),
+            headers,
             new MessageMarks(0, version, base));
     var batch = new MessageBatch("", "", List.of(content));
     store.save(new Change.Keep(Envelope.seal("", header, List.of(batch), from), OFFICE.id()));
@@ -245,7 +299,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
 
   @Override
   public Neighbourhood now() {
-    return new Neighbourhood(true, isLinked, true, false, Set.of(), Set.of(), Set.of());
+    return new Neighbourhood(true, isLinked, true, false, Set.of(), Set.of(), linkedLeaves);
   }
 
   @Override

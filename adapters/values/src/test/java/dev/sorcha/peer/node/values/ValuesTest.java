@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.values;
 import static dev.sorcha.peer.node.values.Samples.entries;
 import static dev.sorcha.peer.node.values.ValuesNode.OFFICE;
 import static dev.sorcha.peer.node.values.ValuesNode.SELF;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,7 @@ import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.node.store.sql.Schema;
 import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
 import dev.sorcha.peer.node.topics.envelope.MessageMarks;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,23 +143,27 @@ final class ValuesTest {
   }
 
   @Test
-  void aReaderWithoutRoomIsIncompleteUntilASnapshotFits() throws Exception {
-    node.receive(OFFICE, TOPIC, 1, 0, "{'a':'1'}");
-    node.stop();
-    try (Connection on = Database.small(node.file, ValueRows.SCHEMA).openWriter()) {
-      Table full = Table.unknown(new TableId("full", OFFICE.id()));
-      long bytes = ValueRule.MAX_ORIGIN_BYTES - 2 * ValueRule.TABLE_OVERHEAD_BYTES - 10;
-      new ValueRows(on).save(full.with(new Table.Totals(0, bytes, 0)));
+  void aLeafsDryRunNeedsItsRightToPublish() {
+    node.admitLeaf(SELF, "stock");
+
+    assertThat(node.write(new Write("stock", true, List.of(), 0, true, "")).resultNow())
+        .isInstanceOf(Write.Done.class);
+    assertThat(node.write(new Write(TOPIC, true, List.of(), 0, true, "")).resultNow())
+        .asString()
+        .contains("READ_ONLY", "this leaf may not publish in 'prices'");
+  }
+
+  @Test
+  void aTableAtTheHighestVersionThatACallerMayChooseAcceptsItsOwnListing() {
+    long version = ValueRule.MAX_KNOWN_VERSION;
+    for (int i = 0; i < 3; i++) {
+      var write = new Write(TOPIC, true, List.of(), version, false, "");
+      long next = ((Write.Done) node.write(write).resultNow()).version();
+      assertThat(next).isGreaterThan(version);
+      version = next;
     }
-    node.restart("*");
-
-    node.receive(OFFICE, TOPIC, 2, 1, "{'b':'2'}");
-    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'a':'1'} incomplete");
-    assertThat(node.values.facts().oversized()).containsOnlyKeys(new TableId(TOPIC, OFFICE.id()));
-
-    node.receive(OFFICE, TOPIC, 3, 0, "{'b':'2'}");
-    assertThat(node.shown(OFFICE, TOPIC)).isEqualTo("{'b':'2'}");
-    assertThat(node.values.facts().oversized()).isEmpty();
+    var beyond = new Write(TOPIC, true, List.of(), MessageMarks.MAX - 1, false, "");
+    assertThat(node.write(beyond).resultNow()).isInstanceOf(Write.WrongVersion.class);
   }
 
   @Test
@@ -218,6 +225,7 @@ final class ValuesTest {
         "UPDATE entries SET value = x'32'",
         "DELETE FROM entries",
         "UPDATE tables SET version = version + (1 << 50)",
+        "UPDATE tables SET repeat_millis = 1",
         "UPDATE progress SET history = 1 << 60",
         "ALTER TABLE tables RENAME COLUMN topic TO topiq"
       })
@@ -294,16 +302,28 @@ final class ValuesTest {
 
   @Test
   void aFileOfVersion1KeepsItsTablesAndTheirOwner() throws Exception {
-    replace("{'a':'1'}");
     node.stop();
-    try (Connection on = Database.small(node.file, ValueRows.SCHEMA).openWriter()) {
-      Sql.execute(on, "DROP TABLE compared; PRAGMA user_version = 1");
+    Database.delete(node.file);
+    Schema now = ValueRows.SCHEMA;
+    var first = new Schema(now.content(), now.applicationId(), 0, now.steps().subList(0, 1));
+    long checksum = Samples.entry("a", "1").checksum();
+    String id = SELF.id().hex();
+    List<Object> row =
+        new ArrayList<>(
+            List.of(TOPIC, id, id, 0, 7, 1, node.wallMillis, node.wallMillis, 1, 1, 8, checksum));
+    CRC32C crc = new CRC32C();
+    row.forEach(column -> crc.update((column + "\n").getBytes(UTF_8)));
+    row.add(crc.getValue());
+    try (Connection on = Database.small(node.file, first).openWriter()) {
+      Sql.update(on, "INSERT INTO tables VALUES (1" + ", ?".repeat(13) + ")", row.toArray());
+      Sql.update(on, "INSERT INTO entries VALUES (1, x'61', x'31', ?)", checksum);
     }
     node.restart("*");
 
+    assertThat(node.shown(SELF, TOPIC)).isEqualTo("{'a':'1'}");
     assertThat(change("{'b':'2'}").resultNow()).isInstanceOf(Write.Done.class);
     assertThat(replace("{'c':'3'}")).isInstanceOf(Write.Done.class);
-    assertThat(node.published).hasSize(3);
+    assertThat(node.published).map(MessageMarks::tableBase).containsExactly(7L, 0L);
   }
 
   @Test

@@ -113,6 +113,17 @@ final class ValueClient {
     return new ShownTable(call(() -> client.get(path, ValueJson.Content.class)));
   }
 
+  /**
+   * Drops a table.
+   *
+   * @param origin null for the node's own table
+   */
+  ValueJson.Written drop(String topic, @Nullable String origin)
+      throws CommandFailed, NodeUnreachable, ApiProblem {
+    String path = pathOf(topic) + (origin == null ? "" : "?origin=" + NodeClient.encoded(origin));
+    return call(() -> client.delete(path, ValueJson.Written.class));
+  }
+
   /** Returns a page of the list of tables. */
   Document<ValueJson.TableList> tables(@Nullable String after)
       throws CommandFailed, NodeUnreachable, ApiProblem {

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
       ValuesReplaceCommand.class,
       ValuesSetCommand.class,
       ValuesDeleteCommand.class,
+      ValuesDropCommand.class,
       ValuesGetCommand.class,
       ValuesListCommand.class,
       ValuesWatchCommand.class

@@ -196,7 +196,7 @@ final class TableCheck {
       }
       case Write.NotOwner(boolean isPaused) -> countIf(isPaused, Event.PAUSED);
       case Write.Unpublished _ -> countIf(true, Event.UNPUBLISHED);
-      case Write.TooLarge _ ->
+      case Write.TooLarge _, Write.WrongVersion _ ->
           world.transcript.violated(Promise.NODES_WORK, "%s answers %s", run.node, result);
     }
   }

@@ -138,7 +138,14 @@ final class Tables {
   private static TableMessage emptied(TableMessage it) {
     Payload empty = Payload.of(ByteString.copyFromUtf8("{}"));
     return new TableMessage(
-        it.table(), it.signer(), it.generation(), it.isRetired(), it.marks(), it.time(), empty);
+        it.table(),
+        it.signer(),
+        it.generation(),
+        it.isRetired(),
+        it.marks(),
+        it.time(),
+        it.headers(),
+        empty);
   }
 
   private void schedule(NodeRun run, Service service) {

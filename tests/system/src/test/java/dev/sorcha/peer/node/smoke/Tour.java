@@ -334,6 +334,7 @@ final class Tour implements AutoCloseable {
         200 PATCH /api/v1/values/prices {"values":{"milk":"110"}}
         200 GET   /api/v1/values/prices
         200 GET   /api/v1/values
+        200 DELETE /api/v1/values/prices
         """);
     Files.writeString(folder.resolve("prices.csv"), "tea,260\nmilk,110\n");
     commands.call(
@@ -345,6 +346,7 @@ final class Tour implements AutoCloseable {
         0 values list prices --output json
         0 values list --output json
         0 values watch prices --count 1 --output json
+        0 values drop prices --output json
         """);
   }
 

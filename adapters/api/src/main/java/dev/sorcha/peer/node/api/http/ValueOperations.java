@@ -15,7 +15,10 @@ import java.util.Optional;
 final class ValueOperations {
 
   private static final Query DRY_RUN =
-      new Query("dryRun", Schemas.schema("type", "boolean"), "Only count what would change");
+      new Query(
+          "dryRun",
+          Schemas.schema("type", "boolean"),
+          "Only count what would change; needs the right to read the topic");
 
   static final List<Operation> ALL =
       List.of(
@@ -61,6 +64,14 @@ final class ValueOperations {
               .forTopics()
               .with(DRY_RUN)
               .takes(ValueJson.Change.class)
+              .answers(ValueJson.Written.class),
+          Operation.of(
+                  "dropValues",
+                  "DELETE /api/v1/values/{topic}",
+                  Right.OPERATE,
+                  "Drop this node's table of values at every site, or its copy of another",
+                  on -> on.values::drop)
+              .with(text("origin", "Name or ID of the node that writes it; by default this node"))
               .answers(ValueJson.Written.class),
           Operation.of(
                   "listValueTables",

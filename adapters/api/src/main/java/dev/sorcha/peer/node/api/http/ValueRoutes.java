@@ -76,6 +76,14 @@ final class ValueRoutes {
     write(ctx, false);
   }
 
+  void drop(Context ctx) {
+    // A request to delete "one key", or a dry run, must not drop the table.
+    requireOnly(ctx, List.of("origin"));
+    String topic = ctx.pathParam("topic");
+    Write.Done done = tables.drop(topic, Optional.ofNullable(ctx.queryParam("origin")));
+    HttpListener.json(ctx, 200, ValueJson.Written.of(topic, done));
+  }
+
   private void write(Context ctx, boolean replaces) throws IOException {
     try (SharedBudget.Lease lease = memory.lease(ApiAuthorizer.callerOf(ctx).name())) {
       Write write = receive(ctx, replaces, lease);
@@ -95,6 +103,10 @@ final class ValueRoutes {
       // A misspelt dry run must not replace a table, and neither must a write to "one key".
       requireOnly(ctx, List.of("dryRun"));
       boolean isDryRun = Parameter.flag(ctx, "dryRun");
+      if (isDryRun) {
+        // Its counts would confirm a guessed value, and leave no trace.
+        caller.requireRead(TopicFilter.parse(topic));
+      }
       HttpListener.requirePlain(ctx);
       PublishedBodies.requireAtMost(ctx.req().getContentLengthLong(), ValueBody.MAX_BYTES);
       isSending = true;

@@ -46,6 +46,7 @@ final class ValueRoutesIT {
   private static final EnvelopeSigner MILL =
       new EnvelopeSigner(TestKeys.pair("mill"), new KnownSignatures());
   private static final String SHOP_TOKEN = TokenFile.newToken();
+  private static final String WRITER_TOKEN = TokenFile.newToken();
 
   @AutoClose private final ApiTestNode node = ApiTestNode.withValues("prices", "stock.*");
   private final BodyMemory memory = new BodyMemory(10 << 20);
@@ -56,6 +57,7 @@ final class ValueRoutesIT {
   void open() throws IOException {
     TokenFile.add(
         node.apis.tokenFile(), Grant.of("shop", "publish:stock.eu,read:stock.*", SHOP_TOKEN));
+    TokenFile.add(node.apis.tokenFile(), Grant.of("writer", "publish:prices", WRITER_TOKEN));
     http = node.apis.http(memory);
     client = ApiClient.at(http.uri() + "/api/v1/values").withToken(node.apis.token());
   }
@@ -247,6 +249,39 @@ final class ValueRoutesIT {
     assertThat(problem(get("/prices"))).startsWith("403");
     assertThat(get("").findValuesAsString("topic")).containsExactly("stock.eu");
     assertThat(shown(get(""), "patterns")).isEqualTo("[stock.*]");
+  }
+
+  @Test
+  void dryRunNeedsTheRightToRead() throws Exception {
+    String pin = "{'values':{'pin':'4711'}}";
+    call("PUT", "/prices", pin);
+    client = ApiClient.at(http.uri() + "/api/v1/values").withToken(WRITER_TOKEN);
+
+    for (String method : List.of("PUT", "PATCH")) {
+      assertThat(problem(call(method, "/prices?dryRun=true", pin)))
+          .startsWith("403 MISSING_RIGHT")
+          .contains("read:prices");
+    }
+    assertThat(call("PUT", "/prices", pin).path("published").asBoolean()).isTrue();
+    client = ApiClient.at(http.uri() + "/api/v1/values").withToken(SHOP_TOKEN);
+    assertThat(counts(call("PUT", "/stock.eu?dryRun=true", pin))).isEqualTo("1 0 0 1 false");
+  }
+
+  @Test
+  void onlyAnOperatorDropsATable() throws Exception {
+    ApiClient shop = ApiClient.at(http.uri() + "/api/v1/values").withToken(SHOP_TOKEN);
+    call("PUT", "/stock.eu", "{'values':{'tea':'3'}}");
+    receive(5, 0, "{\"tea\":\"250\"}");
+    assertThat(get("/prices?origin=mill&after=none").path("keys").asInt()).isEqualTo(1);
+    assertThat(shop.call("DELETE", "/stock.eu", "").statusCode()).isEqualTo(403);
+    assertThat(problem(call("DELETE", "/stock.eu?key=tea", ""))).contains("unknown parameter");
+    assertThat(problem(call("DELETE", "/stock.eu?origin=farm", ""))).startsWith("404");
+
+    assertThat(counts(call("DELETE", "/stock.eu", ""))).isEqualTo("0 0 1 0 true");
+    assertThat(counts(call("DELETE", "/prices?origin=mill", ""))).isEqualTo("0 0 1 0 false");
+
+    assertThat(get("").path("tables")).isEmpty();
+    assertThat(problem(call("DELETE", "/stock.eu", ""))).startsWith("404 TABLE_UNKNOWN");
   }
 
   @Test

@@ -1,10 +1,24 @@
 package dev.sorcha.peer.node.topics.publishing;
 
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.TxId;
+import java.util.Optional;
 
 /** The outcome of a request to publish. */
 public sealed interface PublishResult {
+
+  /** Returns the refusal for a topic in which a leaf may not publish. */
+  static Optional<PublishResult> refusalOfLeaf(LeafRights rights, String topic) {
+    return rights.mayPublish(topic)
+        ? Optional.empty()
+        : Optional.of(
+            new Refused(
+                Report.Refusal.READ_ONLY,
+                "this leaf may not publish in '%s' (allowed: %s); that can be changed at the authority, with the command 'network rights'"
+                    .formatted(
+                        topic, rights.publish().isEmpty() ? "no topic" : rights.publishText())));
+  }
 
   /**
    * The messages are on this node's disk.

@@ -298,13 +298,9 @@ final class TopicWriter {
   /** Refuses what the hubs would decline, before it takes a number. */
   private Optional<PublishResult> refusalAtLeaf(Request request) {
     LeafRights rights = context.ownRights().orElse(LeafRights.NONE);
-    if (!rights.mayPublish(topic)) {
-      return Optional.of(
-          new PublishResult.Refused(
-              Report.Refusal.READ_ONLY,
-              "this leaf may not publish in '%s' (allowed: %s); that can be changed at the authority, with the command 'network rights'"
-                  .formatted(
-                      topic, rights.publish().isEmpty() ? "no topic" : rights.publishText())));
+    Optional<PublishResult> unauthorized = PublishResult.refusalOfLeaf(rights, topic);
+    if (unauthorized.isPresent()) {
+      return unauthorized;
     }
     int maxBytes = Frame.MAX_WHOLE - Envelope.MAX_OVERHEAD_BYTES;
     return request.sizeBytes() > maxBytes

@@ -46,6 +46,7 @@ public final class TableMessages implements MessageSource {
                   entry.keyStatus().isRetired(),
                   message.content().marks(),
                   message.header().time(),
+                  message.content().headers(),
                   message.content().payload()));
         }
       }

@@ -78,13 +78,38 @@ public final class ValueTables {
    * @throws ApiException with NOT_OWNER, TOO_LARGE, BUSY or a refusal of publishing
    */
   public Write.Done write(Write write) {
+    return doneOf(write.topic(), outcomeOf(keeperOf(write.topic()).write(write)));
+  }
+
+  /**
+   * Drops a table, even one of this node's own whose topic it no longer keeps.
+   *
+   * @param origin a certified name or an ID; empty for this node
+   * @throws ApiException with TABLE_UNKNOWN, BUSY or a refusal of publishing
+   */
+  public Write.Done drop(String topic, Optional<String> origin) {
+    Publications.requireTopic(topic);
+    Values keeper = values.orElseGet(() -> keeperOf(topic));
     Write.Result result =
-        await(
-            keeperOf(write.topic()).write(write),
-            "the write has not finished in time, so its outcome is unknown; it is safe to repeat");
+        idOf(keeper, origin)
+            .map(it -> outcomeOf(keeper.drop(new TableId(topic, it))))
+            .filter(it -> !(it instanceof Write.NotOwner))
+            .orElseThrow(() -> unknown(topic, origin));
+    return doneOf(topic, result);
+  }
+
+  private Write.Result outcomeOf(CompletableFuture<Write.Result> write) {
+    return await(
+        write,
+        "the write has not finished in time, so its outcome is unknown; it is safe to repeat");
+  }
+
+  private static Write.Done doneOf(String topic, Write.Result result) {
     return switch (result) {
       case Write.Done done -> done;
-      case Write.NotOwner(boolean isPaused) -> throw notOwner(write.topic(), isPaused);
+      case Write.NotOwner(boolean isPaused) -> throw notOwner(topic, isPaused);
+      case Write.WrongVersion(String detail) ->
+          throw new ApiException(ErrorCode.BAD_PARAMETER, detail);
       case Write.TooLarge(String detail) -> throw new ApiException(ErrorCode.TOO_LARGE, detail);
       case Write.Unpublished(PublishResult failure) -> throw refusalOf(failure);
     };
@@ -165,9 +190,14 @@ public final class ValueTables {
 
   private Optional<Table> find(String topic, Optional<String> origin) {
     Values keeper = started(keeperOf(topic));
-    Optional<PeerId> id =
-        origin.isEmpty() ? Optional.of(keeper.ownId()) : checked(() -> keeper.origin(origin.get()));
-    return id.flatMap(it -> Backend.read(() -> keeper.table(new TableId(topic, it))));
+    return idOf(keeper, origin)
+        .flatMap(it -> Backend.read(() -> keeper.table(new TableId(topic, it))));
+  }
+
+  private static Optional<PeerId> idOf(Values keeper, Optional<String> origin) {
+    return origin.isEmpty()
+        ? Optional.of(keeper.ownId())
+        : checked(() -> keeper.origin(origin.get()));
   }
 
   private ApiException unknown(String topic, Optional<String> origin) {
@@ -245,7 +275,7 @@ public final class ValueTables {
     return keeperOf(table.id().topic()).roleOf(table);
   }
 
-  /** Without this wait, a reader could see a table go back in time after a crash or damage. */
+  /** Without this wait, a reader would be refused after a start or an error. */
   private Values started(Values keeper) {
     await(
         keeper.started(),
