@@ -58,7 +58,7 @@ final class TableCheck {
     }
   }
 
-  private record Signed(SignedEnvelope envelope, PeerId key, long version) {}
+  private record Signed(SignedEnvelope envelope, PeerId key, long version, boolean isChange) {}
 
   private record Version(PeerId key, long number) {}
 
@@ -161,7 +161,7 @@ final class TableCheck {
           origin,
           kind);
     }
-    own.signed.add(new Signed(envelope, key, marks.tableVersion()));
+    own.signed.add(new Signed(envelope, key, marks.tableVersion(), kind == Event.CHANGE));
     if (request != null) {
       List<Map<String, String>> bases =
           request.replaces() ? List.of(Map.of()) : List.copyOf(own.valuesAt(marks.tableBase()));
@@ -381,6 +381,10 @@ final class TableCheck {
           && world.holdings.copies(run.node, signed.envelope().tracked).stream()
               .allMatch(Holdings.Copy::isHeld)
           && run.topics.originOf(signed.key()).validity().current() != KeyStatus.RETIRED) {
+        if (table == null && signed.isChange() && reportsOnlyChanges(view, origin == run.node)) {
+          countIf(true, Event.INCOMPLETE);
+          return;
+        }
         world.transcript.violated(
             Promise.TABLES_FOLLOW_THEIR_MESSAGES,
             "%s has %s although it has indexed %s",
@@ -389,6 +393,12 @@ final class TableCheck {
             signed.envelope());
       }
     }
+  }
+
+  /** Without its first snapshot a table stays unknown, and a finding must say so. */
+  private static boolean reportsOnlyChanges(View view, boolean isOwn) {
+    Values.Facts facts = view.values.facts();
+    return isOwn ? facts.paused().contains(Tables.TOPIC) : facts.survey().incomplete().count() > 0;
   }
 
   /** The version that an operator could find on some node. */
