@@ -470,7 +470,9 @@ public final class SharedSubscription {
       lock.lockInterruptibly();
       try {
         long until = now() + time.toNanos();
-        for (long now = now(); now < until; now = now()) {
+        // However short the time, it reads once and takes what that has brought.
+        for (boolean hasRead = false; ; hasRead = true) {
+          long now = now();
           requireLive();
           expire(now);
           if (inFlight < terms.prefetch() && mayRead() && hasOnlyReturnedRows()) {
@@ -478,9 +480,12 @@ public final class SharedSubscription {
             read(0);
             requireLive();
           }
-          long nanos = Math.min(until, nextExpiry) - now;
+          long nanos = Math.max(0, Math.min(until, nextExpiry) - now);
           if (inFlight < terms.prefetch() && !ready.isEmpty()) {
             return take(now);
+          }
+          if (hasRead && now >= until) {
+            return List.of();
           }
           if (inFlight < terms.prefetch() && mayRead()) {
             read(Math.min(nanos, POLL_INTERVAL.toNanos()));
@@ -488,7 +493,6 @@ public final class SharedSubscription {
             changed.awaitNanos(nanos);
           }
         }
-        return List.of();
       } finally {
         lock.unlock();
       }
