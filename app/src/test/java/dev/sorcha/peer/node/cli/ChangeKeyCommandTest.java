@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ChangeKeyCommandTest {
 
+  private static final String STATUS = "/api/v1/status";
   private static final String QUEUE = "/api/v1/queue";
 
   @AutoClose private final FakeNode node;
@@ -17,6 +18,7 @@ final class ChangeKeyCommandTest {
 
   ChangeKeyCommandTest(@TempDir Path folder) throws Exception {
     node = new FakeNode(folder);
+    node.answer(STATUS, "{\"id\":\"c0ffee\"}");
     node.handle(
         "/api/v1/network/key",
         exchange -> {
@@ -57,6 +59,23 @@ final class ChangeKeyCommandTest {
 
     assertThat(run.exitCode()).isZero();
     assertThat(changes).hasValue(1);
+  }
+
+  @Test
+  void commandReturnsOnlyOnceTheNodeRunsWithItsNewKey() {
+    AtomicInteger asked = new AtomicInteger();
+    node.handle(
+        STATUS,
+        exchange ->
+            FakeNode.json(
+                exchange,
+                200,
+                asked.incrementAndGet() < 3 ? "{\"id\":\"aa\"}" : "{\"id\":\"c0ffee\"}"));
+
+    CommandRun run = CommandRun.of("network", "change-key", "--now", "--data-dir", node.folder());
+
+    assertThat(run.exitCode()).isZero();
+    assertThat(asked).hasValue(3);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.cli.network;
 
 import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
+import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.client.OutboxClient;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
 final class NetworkChangeKeyCommand extends NodeCommand {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration RESTART_WAIT = Duration.ofSeconds(60);
 
   @Option(
       names = "--wait",
@@ -56,7 +58,29 @@ final class NetworkChangeKeyCommand extends NodeCommand {
     String id = Cells.text(response.value().id());
     console().print(output.isJson() ? response : "changed  the node starts again as " + id);
     console().say("take a new backup, because earlier ones contain the retired key");
+    awaitRestart(response.value().id());
     return ExitCode.OK;
+  }
+
+  /** Waits for the node, so that the next command of a script finds it. */
+  private void awaitRestart(String id) throws InterruptedException {
+    long began = System.nanoTime();
+    while (!isRunningAs(id)) {
+      if (Duration.ofNanos(System.nanoTime() - began).compareTo(RESTART_WAIT) >= 0) {
+        console().say("the node has not started again yet; its log shows why");
+        return;
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /** A new client finds the node even if its port has changed. */
+  private boolean isRunningAs(String id) {
+    try (NodeClient fresh = connect()) {
+      return fresh.status().value().id().equals(id);
+    } catch (CommandFailed | NodeUnreachable | ApiProblem _) {
+      return false;
+    }
   }
 
   /** Whether no other member could take this node's outbox. */
