@@ -102,8 +102,8 @@ public final class ApiProblem extends Exception {
               + " names";
       case "CURSOR_AHEAD" -> "begin at the sequence that the node names, or export to a new file";
       case "READ_ONLY" ->
-          "submit to another node; if this one is read-only, remove ReadOnly from its Roles and"
-              + " restart it";
+          "submit to another node. If this one was removed, 'sorcha-peer health' says so; if it is"
+              + " read-only, remove ReadOnly from its Roles and restart it";
       case "NO_SUCH_PATH" -> "this command needs a node of version 0.6.0 or later";
       case "BAD_HASH" -> "a hash has 64 hex digits; 'sorcha-peer hash FILE' prints it";
       default -> "";
