@@ -48,7 +48,7 @@ api:
   tokensSecret: ""
 
 networkPolicy:
-  # Only pods in the namespace of the nodes with this label reach the APIs.
+  # Only pods in the namespace of the nodes with all these labels reach the APIs. Set the default one to null to replace it.
   enabled: true
   clientLabels:
     sorcha-peer-client: "true"

@@ -30,6 +30,9 @@ spec:
     {{- else if .Values.metrics.serviceMonitor.enabled }}
       {{- fail "networkPolicy.monitoringFrom is empty, so Prometheus cannot reach the metrics (expected: its pods, such as [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}])" }}
     {{- end }}
+    {{- if not .Values.networkPolicy.clientLabels }}
+      {{- fail "networkPolicy.clientLabels is empty, which would open the APIs to every pod (expected: at least one label)" }}
+    {{- end }}
     # The APIs are closed to all other pods.
     - from:
         - podSelector:
