@@ -204,6 +204,19 @@ final class LeafComparisonTest {
     assertThat(report.isUpToDate()).isEqualTo(isLeaf);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void linkedNodeHasCaughtUpOnlyOnceTheLogHasAnswered(boolean hasAnswered) {
+    memberLog = hasAnswered ? Optional.of(List.of()) : Optional.empty();
+    linkMember();
+    pass(2);
+
+    hub.happens(new Input.NeighboursAsked(new ReplyTo<>(1)));
+
+    var report = (Report.Neighbours) only(Effect.Tell.class, hub.written()).getLast().report();
+    assertThat(report.hasCaughtUp()).isEqualTo(hasAnswered);
+  }
+
   @Test
   void lowRateKeepsAHoleOpenUntilTheLastSaleIsBack() {
     List<Transaction> sales =

@@ -96,7 +96,7 @@ final class TopicWiring {
     topics.leaves().connectGrants(key -> trust.member().flatMap(it -> it.roster().grantsOf(key)));
     topics.start(WorkerThread.own("topic-index", true), WorkerThread.own("topic-publish", true));
     neighbours.answerWith(topics);
-    keys.learnOfCatchingUpFrom(() -> neighbours.now().hasCaughtUp());
+    keys.learnOfCatchingUpFrom(neighbours::hasCaughtUp);
     return topics;
   }
 

@@ -41,6 +41,8 @@ public sealed interface Report {
    * The peers that can send transactions to this node.
    *
    * @param isUpToDate whether the node is connected or standalone, and waits for no transaction
+   * @param areLogsRead whether it has read the linked logs, of which there is at least one. Until a
+   *     new link's first page arrives, the node knows of nothing to wait for
    * @param awaitsArchive whether it expects the history from an archive, and has not read it since
    *     its start
    * @param answering the linked members that serve their logs and answer questions about streams
@@ -49,6 +51,7 @@ public sealed interface Report {
    */
   record Neighbours(
       boolean isUpToDate,
+      boolean areLogsRead,
       boolean awaitsArchive,
       List<PeerId> answering,
       List<PeerId> unanswering,
@@ -60,13 +63,14 @@ public sealed interface Report {
       leaves = List.copyOf(leaves);
     }
 
-    /** Describes a node without leaves. */
-    public Neighbours(
-        boolean isUpToDate,
-        boolean awaitsArchive,
-        List<PeerId> answering,
-        List<PeerId> unanswering) {
-      this(isUpToDate, awaitsArchive, answering, unanswering, List.of());
+    /** Describes a node without peers. */
+    public static Neighbours none(boolean isUpToDate) {
+      return new Neighbours(isUpToDate, false, false, List.of(), List.of(), List.of());
+    }
+
+    /** Whether the node is linked, and has everything that its neighbours can supply. */
+    public boolean hasCaughtUp() {
+      return isUpToDate && areLogsRead && !awaitsArchive;
     }
   }
 

@@ -171,8 +171,7 @@ public final class ApiTestNode implements AutoCloseable {
             new Submitter(ApiSamples.SELF, backend, ApiCallObserver.NOBODY, () -> {})
                 ::submitEnvelope);
     onCommitted = topics::onCommitted;
-    core.answer(
-        Input.NeighboursAsked.class, _ -> new Report.Neighbours(true, false, List.of(), List.of()));
+    core.answer(Input.NeighboursAsked.class, _ -> Report.Neighbours.none(true));
     topics.start(WorkerThread.own("topic-index", true), WorkerThread.own("topic-publish", true));
     Optional<Values> values =
         Optional.of(valuePatterns)

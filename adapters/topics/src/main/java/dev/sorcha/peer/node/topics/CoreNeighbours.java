@@ -32,8 +32,7 @@ public final class CoreNeighbours implements Neighbours {
   private final Mailbox mailbox;
   private final Supplier<Optional<Roster>> roster;
   private final Consumer<Future<?>> waiter;
-  private volatile Report.Neighbours last =
-      new Report.Neighbours(false, false, List.of(), List.of());
+  private volatile Report.Neighbours last = Report.Neighbours.none(false);
 
   /**
    * @param roster supplies the member list; empty outside private networks
@@ -63,13 +62,25 @@ public final class CoreNeighbours implements Neighbours {
     }
   }
 
+  private Optional<Report.Neighbours> ask() {
+    CompletableFuture<Report.Neighbours> asked = mailbox.ask(Input.NeighboursAsked::new);
+    waiter.accept(asked);
+    return asked.state() == Future.State.SUCCESS
+        ? Optional.of(asked.resultNow())
+        : Optional.empty();
+  }
+
+  /** Whether the node is linked, and is known to have everything that its neighbours can supply. */
+  public boolean hasCaughtUp() {
+    return ask().filter(Report.Neighbours::hasCaughtUp).isPresent();
+  }
+
   /** A core that is too busy to answer counts as linked and behind, which ends no wait. */
   @Override
   public Neighbourhood now() {
-    CompletableFuture<Report.Neighbours> asked = mailbox.ask(Input.NeighboursAsked::new);
-    waiter.accept(asked);
-    boolean isAnswered = asked.state() == Future.State.SUCCESS;
-    Report.Neighbours known = isAnswered ? asked.resultNow() : last;
+    Optional<Report.Neighbours> answer = ask();
+    boolean isAnswered = answer.isPresent();
+    Report.Neighbours known = answer.orElse(last);
     last = known;
     return new Neighbourhood(
         roster.get().isPresent(),

@@ -388,6 +388,7 @@ public final class CatchUp {
     return new Report.Neighbours(
         (!links.reachable().isEmpty() || directory.state() == NetworkState.STANDALONE)
             && !isFetching(now),
+        reader.areLogsRead(now),
         // The first archive node of a network has nobody to wait for.
         reader.progress().awaitsArchive()
             && (!config.history().serves() || !directory.archives().isEmpty()),

@@ -29,9 +29,4 @@ public record Neighbourhood(
     unanswering = Set.copyOf(unanswering);
     leaves = Set.copyOf(leaves);
   }
-
-  /** Whether it is linked, and has everything that its neighbours can supply. */
-  public boolean hasCaughtUp() {
-    return hasLink && isUpToDate && !awaitsArchive;
-  }
 }
