@@ -99,6 +99,8 @@
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.85.1</version.grpc>
     <version.commons-compress>1.28.0</version.commons-compress>
+    <version.commons-io>2.20.0</version.commons-io>
+    <version.fastcsv>4.4.0</version.fastcsv>
     <version.gson>2.15.0</version.gson>
     <version.jackson>3.3.0</version.jackson>
     <version.jacoco>0.8.16</version.jacoco>
@@ -343,6 +345,18 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${version.picocli}</version>
+      </dependency>
+      <!-- Byte order marks. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${version.commons-io}</version>
+      </dependency>
+      <!-- Tables of values in CSV. It limits the size of a row, and says whether a cell had quotes. -->
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${version.fastcsv}</version>
       </dependency>
       <!-- Backups as tar archives. -->
       <dependency>

@@ -54,6 +54,10 @@
       <artifactId>commons-compress</artifactId>
     </dependency>
     <dependency>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.sorcha.peer</groupId>
       <artifactId>sorcha-peer-test-support</artifactId>
       <scope>test</scope>

@@ -24,7 +24,7 @@
       <groupId>dev.sorcha.peer</groupId>
       <artifactId>sorcha-peer-core</artifactId>
     </dependency>
-    <!-- For the readers of PEM and edited text. They live in the client, which may have no dependency. -->
+    <!-- For the reader of PEM. It lives in the client, which may have no dependency. -->
     <dependency>
       <groupId>dev.sorcha.peer</groupId>
       <artifactId>sorcha-peer-client</artifactId>
@@ -36,6 +36,10 @@
     <dependency>
       <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

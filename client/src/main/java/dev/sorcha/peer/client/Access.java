@@ -1,8 +1,8 @@
 package dev.sorcha.peer.client;
 
-import dev.sorcha.peer.client.internal.EditedText;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,8 +41,13 @@ record Access(URI api, String token, Optional<Path> certificate) {
   }
 
   static String readToken(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    // UTF-8 has neither byte of the mark of UTF-16, which Windows PowerShell writes.
+    boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xff) >= 0xfe;
     try {
-      String token = requireToken(EditedText.decode(Files.readAllBytes(file)));
+      String token =
+          requireToken(
+              new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
       if (token.isEmpty()) {
         throw new IOException(file + ": the file is empty (expected: a token)");
       }

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.input;
 
-import dev.sorcha.peer.client.internal.EditedText;
+import dev.sorcha.peer.node.files.EncodedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -82,7 +82,7 @@ public record TableInput(
       throw new Refused(
           "it is a workbook (.xlsx, .xls or .ods) or an archive; save the sheet as \"CSV UTF-8\"");
     }
-    String text = EditedText.decode(bytes);
+    String text = EncodedText.decode(bytes);
     int lost = text.indexOf(0xfffd);
     if (lost >= 0 && !isUtf8(bytes)) {
       throw new Refused(

@@ -1,10 +1,9 @@
 package dev.sorcha.peer.node.config;
 
 import dev.sorcha.peer.node.files.BoundedFile;
+import dev.sorcha.peer.node.files.EncodedText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -51,9 +50,7 @@ final class ConfigFile {
               .orElseThrow(() ->
                   new ConfigException(
                       "%s: too large (expected: at most %d bytes)".formatted(path, MAX_BYTES)));
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      // Editors on Windows add a byte order mark.
-      return text.startsWith("\uFEFF") ? text.substring(1) : text;
+      return EncodedText.decodeStrictly(bytes);
     } catch (NoSuchFileException missing) {
       throw new ConfigException(path + ": no such file (expected: a configuration file)");
     } catch (CharacterCodingException otherEncoding) {

@@ -635,6 +635,15 @@ final class ConfigurationTest {
   }
 
   @Test
+  void byteOrderMarkDecidesTheEncoding() throws Exception {
+    byte[] text = "# Büro\nPort: 70000".getBytes(StandardCharsets.UTF_16);
+    Path file = Files.write(folder.resolve("peer.yaml"), text);
+
+    assertThatThrownBy(() -> Configuration.of(file, Map.of(), new ConfigOptions()))
+        .hasMessageContaining("70000");
+  }
+
+  @Test
   void binaryFileIsRefused() throws Exception {
     Path file = Files.write(folder.resolve("peer.yaml"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
 

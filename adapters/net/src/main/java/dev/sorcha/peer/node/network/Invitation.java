@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.network;
 
-import dev.sorcha.peer.client.internal.EditedText;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Sha256;
+import dev.sorcha.peer.node.files.EncodedText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -141,7 +141,7 @@ public record Invitation(
       throw new IOException(
           source + " is too large (expected: the line that 'network invite' printed)");
     }
-    return EditedText.decode(bytes);
+    return EncodedText.decode(bytes);
   }
 
   /** Does not repeat an invalid address, because errors reach a terminal. */

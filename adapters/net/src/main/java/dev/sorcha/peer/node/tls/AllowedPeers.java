@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.tls;
 
-import dev.sorcha.peer.client.internal.EditedText;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.files.EncodedText;
 import dev.sorcha.peer.node.files.WatchedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,8 +66,9 @@ final class AllowedPeers {
     Set<PeerId> peers = new HashSet<>();
     int number = 0;
     byte[] bytes = Files.readAllBytes(path);
-    // IDs are ASCII, so bytes that are not UTF-8 do no harm in a comment.
-    String content = EditedText.decode(bytes);
+    // IDs are ASCII, so bytes that are not UTF-8 do no harm in a comment. Concatenated files have
+    // further marks.
+    String content = EncodedText.decode(bytes).replace("\uFEFF", "");
     for (String line : content.split("\\R", -1)) {
       number++;
       String text = line.replace('\u00A0', ' ').replaceFirst("#.*", "").strip();

@@ -1,12 +1,12 @@
 package dev.sorcha.peer.node.cli.client;
 
-import dev.sorcha.peer.client.internal.EditedText;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.datadir.RunningProcess;
 import dev.sorcha.peer.node.files.BoundedFile;
+import dev.sorcha.peer.node.files.EncodedText;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -101,8 +101,8 @@ public record NodeFolder(Path path) {
   public String token(Path file) throws CommandFailed {
     try {
       // A larger file holds no token.
-      String text = BoundedFile.read(file, MAX_TOKEN_FILE_BYTES).map(EditedText::decode).orElse("");
-      String token = text.strip();
+      byte[] bytes = BoundedFile.read(file, MAX_TOKEN_FILE_BYTES).orElse(new byte[0]);
+      String token = EncodedText.decode(bytes).strip();
       if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
         throw new CommandFailed(
             ExitCode.USAGE, file + ": no token in it (expected: the node's api.token)");

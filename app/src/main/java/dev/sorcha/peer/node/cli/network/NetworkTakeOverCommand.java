@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.cli.network;
 
-import dev.sorcha.peer.client.internal.EditedText;
 import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
@@ -12,6 +11,7 @@ import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.InputFiles;
+import dev.sorcha.peer.node.files.EncodedText;
 import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +87,7 @@ final class NetworkTakeOverCommand extends NodeCommand {
   private String readKey() throws CommandFailed {
     try (InputStream in = InputFiles.open(console(), keyFile)) {
       byte[] bytes = in.readNBytes(MAX_KEY_BYTES + 1);
-      String text = EditedText.decode(bytes);
+      String text = EncodedText.decode(bytes);
       if (bytes.length > MAX_KEY_BYTES || !text.contains("PRIVATE KEY-----")) {
         throw new CommandFailed(
             ExitCode.USAGE,

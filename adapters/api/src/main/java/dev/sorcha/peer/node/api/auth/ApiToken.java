@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.api.auth;
 
-import dev.sorcha.peer.client.internal.EditedText;
+import dev.sorcha.peer.node.files.EncodedText;
 import dev.sorcha.peer.node.files.PrivateFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public final class ApiToken {
 
   /** Reads a token file whatever its mode is, for a check of its content. */
   public static ApiToken read(Path file) throws IOException {
-    String text = EditedText.decode(Files.readAllBytes(file)).strip();
+    String text = EncodedText.decode(Files.readAllBytes(file)).strip();
     if (!FORM.matcher(text).matches()) {
       throw new IOException(
           "api token: " + file + " holds no token (remove it: the next start makes a new one)");

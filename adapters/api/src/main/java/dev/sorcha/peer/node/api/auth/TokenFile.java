@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.api.auth;
 
-import dev.sorcha.peer.client.internal.EditedText;
+import dev.sorcha.peer.node.files.EncodedText;
 import dev.sorcha.peer.node.files.PrivateFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +82,9 @@ public final class TokenFile {
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException(file + ": " + Files.size(file) + " bytes (expected: <= 1 MiB)");
     }
-    return EditedText.decode(Files.readAllBytes(file)).replace('\u00A0', ' ').lines().toList();
+    // Concatenated files have further marks.
+    String text = EncodedText.decode(Files.readAllBytes(file)).replace("\uFEFF", "");
+    return text.replace('\u00A0', ' ').lines().toList();
   }
 
   private static Grant parse(String text, List<Grant> before) {

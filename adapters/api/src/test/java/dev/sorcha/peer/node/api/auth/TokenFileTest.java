@@ -20,16 +20,24 @@ final class TokenFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-  void lineThatWasAppendedInUtf16IsReadAndCanBeRemoved(Charset charset) throws IOException {
+  void lineThatWasAppendedWithItsOwnMarkIsReadAndCanBeRemoved(Charset charset) throws IOException {
     Path file = folder.resolve("tokens");
     Files.writeString(file, "\uFEFFshop read " + "a".repeat(32) + " # Köln\r\n", charset);
     Files.writeString(
-        file, "till read " + "b".repeat(32) + "\r\n", UTF_16LE, StandardOpenOption.APPEND);
+        file, "\uFEFFtill read " + "b".repeat(32) + "\r\n", charset, StandardOpenOption.APPEND);
     assertThat(TokenFile.read(file)).extracting(Grant::name).containsExactly("shop", "till");
 
     TokenFile.remove(file, "till");
 
     assertThat(Files.readString(file)).isEqualTo("shop read " + "a".repeat(32) + " # Köln\n");
+  }
+
+  @Test
+  void lineInAnotherEncodingIsNamed() throws IOException {
+    Path file = Files.writeString(folder.resolve("tokens"), "shop read " + "a".repeat(32) + "\n");
+    Files.writeString(file, "till read " + "b".repeat(32), UTF_16LE, StandardOpenOption.APPEND);
+
+    assertThatIOException().isThrownBy(() -> TokenFile.read(file)).withMessageContaining("line 2");
   }
 
   @Test
