@@ -4,19 +4,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.node.Main;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.cli.terminal.Console;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.support.Command;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +88,7 @@ final class ValueCommandsIT {
     start();
     assertThat(run("list").succeeded().err()).contains("values replace TOPIC FILE");
     assertThat(feed("tea;2,50\nmilk;1\n", "replace prices - --dry-run").out())
-        .isEqualTo(
+        .startsWith(
             "prices: would add 2 keys, change 0 and delete 0; the table would have 2 keys\n");
     assertFailed(run("list prices"), ExitCode.NOT_FOUND, "TABLE_UNKNOWN");
     assertFailed(run("set prices tea 1"), ExitCode.REFUSED, "values replace prices FILE");
@@ -99,6 +104,86 @@ final class ValueCommandsIT {
         .containsExactly("KEY     VALUE", "cold&ü  -5", "tea     2,50");
     assertThat(run("list").lines().getLast()).matches("prices .* 2 .* complete +owner");
     assertFailed(run("list orders"), ExitCode.REFUSED, "Topics.Values");
+  }
+
+  @Test
+  void dryRunShowsTheFirstEntriesAndTheChangedKeys() throws Exception {
+    start();
+    feed("tea,1\nmilk,2\nrice,3", "replace prices -").succeeded();
+    String list = "Prices\nsku;name;price\ntea;Tea;1\nmilk;Milk;2,10\nsalt;Salt;\n";
+    String command = "replace prices - --key-column sku --value-column price --dry-run";
+
+    CommandRun run = feed(list, command).succeeded();
+
+    assertThat(run.out())
+        .isEqualTo(
+            """
+            prices: would add 1 key, change 1 and delete 1; the table would have 3 keys
+
+            The file begins with:
+              tea  1
+              milk  2,10
+              salt  (empty)
+
+            Changes:
+            + salt  (empty)
+            ~ milk  2 -> 2,10
+            - rice  3
+            """);
+    assertThat(run.err()).contains("line 5: the key 'salt' has an empty value");
+    assertThat(feed(list, command + " -o json").out())
+        .contains("{\"key\":\"tea\",\"text\":\"1\"}")
+        .contains("\"added\":[\"salt\"],\"changed\":[\"milk\"],\"deleted\":[\"rice\"]");
+    assertThat(run("get prices rice").succeeded().out()).isEqualTo("3");
+  }
+
+  @Test
+  void optionsThatCannotBeMeantAreRefused() {
+    for (String options :
+        List.of(
+            "--encoding latin-99",
+            "--key-column a",
+            "--key-column a --value-column A",
+            "--no-header --key-column a --value-column b")) {
+      String first = options.substring(0, options.indexOf(' '));
+      assertFailed(feed("a,b", "replace prices - " + options), ExitCode.USAGE, first);
+    }
+  }
+
+  @Test
+  void longKeyMovesOnlyItsOwnValue() throws Exception {
+    start();
+    String key = "x".repeat(600);
+    feed("rice,1\n" + key + ",2", "replace prices -").succeeded();
+
+    assertThat(run("list prices").lines()).containsExactly("KEY   VALUE", "rice  1", key + "  2");
+  }
+
+  @Test
+  @Timeout(600)
+  void largestTableFitsIntoTheMemoryOfACommand() throws Exception {
+    start();
+    String rows =
+        IntStream.range(0, 250_000)
+            .mapToObj(it -> "緑茶の葉小袋" + (100_000 + it) + "\t12\n")
+            .collect(Collectors.joining());
+    Path file = Files.writeString(root.resolve("large.txt"), rows, StandardCharsets.UTF_16);
+
+    assertThat(launch("replace", "prices", file)).contains("added 250000 keys");
+    assertThat(launch("replace", "prices", file, "--dry-run")).contains("change 0 and delete 0");
+    assertThat(launch("list", "prices").lines().count()).isEqualTo(250_001);
+  }
+
+  /** Runs a subcommand with the heap that the launcher gives it. */
+  private String launch(Object... arguments) {
+    return Command.smallJvm("-Xmx128m", "-XX:+UseCompactObjectHeaders", "-cp", Command.CLASS_PATH)
+        .arguments(Main.class.getName(), "values")
+        .arguments(arguments)
+        .with(environment())
+        .separateErrors()
+        .timeout(Duration.ofMinutes(3))
+        .succeed()
+        .output();
   }
 
   @Test

@@ -10,10 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.sorcha.peer.node.input.TableInput.FirstRow;
 import dev.sorcha.peer.node.input.TableInput.Refused;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +28,7 @@ final class TableInputTest {
   private static final String BOM = Character.toString(0xfeff);
 
   private static TableInput read(byte[] bytes, String name, FirstRow firstRow) throws Exception {
-    return TableInput.read(new ByteArrayInputStream(bytes), name, firstRow);
+    return TableInput.read(new ByteArrayInputStream(bytes), name, firstRow, UTF_8);
   }
 
   private static TableInput read(String text) throws Exception {
@@ -108,7 +112,7 @@ final class TableInputTest {
     assertRefused(BOM + " \r\n", "it is empty");
     assertRefused("sep=,\na,\"1\r\n2\"\r\n\r\na,3", "line 5: the key 'a' is already in line 2");
     assertRefused("a,1\ntea,2,70", "line 2: column 3 has '70'");
-    assertRefused("a,1\n,2", "line 2: key: 0 bytes");
+    assertRefused("a,1\n,2", "line 2: the value '2' has no key");
     assertRefused("a,1\nb,\"2\nc,3", "line 2: a quote is never closed");
     assertRefused("a,1\nb,\"2\"3", "line 2: text follows a closing quote");
     assertRefused("a,1\nb,\u001b[2J", "line 2: the control character U+001B");
@@ -120,7 +124,7 @@ final class TableInputTest {
   void otherEncodingsAndWorkbooksAreNamed() {
     assertThatThrownBy(() -> read("a,1\r\né,2".getBytes(ISO_8859_1), "-", FirstRow.UNSTATED))
         .hasMessageStartingWith("line 2: ")
-        .hasMessageContaining("Windows-1252");
+        .hasMessageContaining("--encoding");
     assertRefused("PK\3\4rest", "it is a workbook (.xlsx");
   }
 
@@ -151,6 +155,37 @@ final class TableInputTest {
   }
 
   @Test
+  void endlessTableIsRefusedAtTheLimits() {
+    assertEndlessIsRefused(row -> row + ",1\n", "line 250001: too many keys");
+    assertEndlessIsRefused(row -> row + "," + "1".repeat(1_000) + "\n", "the table is too large");
+    assertEndlessIsRefused(
+        row -> row == 0 ? "a,1\nb,\"" : "x".repeat(999), "line 2: the row is too");
+    assertEndlessIsRefused(row -> row == 0 ? "a,1\nb" : ",".repeat(999), "line 2: the row is too");
+    assertEndlessIsRefused(row -> row == 0 ? "{\"a\":\"" : "x".repeat(999), "line 1: too long");
+  }
+
+  private static void assertEndlessIsRefused(IntFunction<String> parts, String message) {
+    var in =
+        new SequenceInputStream(
+            new Enumeration<InputStream>() {
+              private int row;
+
+              @Override
+              public boolean hasMoreElements() {
+                return true;
+              }
+
+              @Override
+              public InputStream nextElement() {
+                return new ByteArrayInputStream(parts.apply(row++).getBytes(UTF_8));
+              }
+            });
+    assertThatThrownBy(() -> TableInput.read(in, "-", FirstRow.UNSTATED, UTF_8))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
   void faultOfJsonIsNamedWithItsLine() {
     assertRefused("{\"a\":1,\n\"a\":2}", "line 2: the key 'a' is already in line 1");
     assertRefused("{\n\"a\":null}", "line 2: the value of 'a' is null");
@@ -162,13 +197,13 @@ final class TableInputTest {
 
   @Test
   void writtenCellIsNoFormulaAndIsReadBackUnchanged() throws Exception {
-    assertThat(Stream.of("=1+1", "@a", "-1+1", "\t=1", "-2.5").map(CsvTable::cell))
-        .containsExactly("'=1+1", "'@a", "'-1+1", "\"'\t=1\"", "-2.5");
+    assertThat(Stream.of("=1+1", "@a", "-1+1", "\t=1", "-2.5").map(it -> CsvCells.row("k", it)))
+        .containsExactly("k,'=1+1", "k,'@a", "k,'-1+1", "k,\"'\t=1\"", "k,-2.5");
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 5_000; i++) {
-      String key = draw(random, "a|1|'|=|-|,|;|\"| ", 4);
+      String key = draw(random, "a|1|'|=|-|,|;|\"| |\u00a0|E+12", 4);
       String value = draw(random, "a|1|'|=|-|,|;|\"| |\t|\r|\n|", 4);
-      String text = CsvTable.HEADER + "\n" + CsvTable.cell(key) + "," + CsvTable.cell(value) + "\n";
+      String text = CsvCells.HEADER + "\n" + CsvCells.row(key, value) + "\n";
 
       assertThat(texts(read(text))).as(text).isEqualTo(Map.of(key, value));
     }

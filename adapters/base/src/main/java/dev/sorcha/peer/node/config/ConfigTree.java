@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.config;
 
+import dev.sorcha.peer.node.files.SyntaxError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,7 @@ sealed interface ConfigTree {
         throw new ConfigException(file + ":" + typing.get());
       }
       int line = malformed.getLocation() == null ? 1 : malformed.getLocation().getLineNr();
-      String reason = reason(malformed.getOriginalMessage());
+      String reason = reason(SyntaxError.reasonOf(malformed));
       throw new ConfigException("%s:%d: %s".formatted(file, Math.max(1, line), reason));
     }
   }
@@ -78,8 +79,7 @@ sealed interface ConfigTree {
     return message
         .lines()
         .filter(line -> !line.isBlank() && !line.startsWith(" "))
-        .collect(Collectors.joining(", "))
-        .replaceFirst(" \\(start marker at .*", "");
+        .collect(Collectors.joining(", "));
   }
 
   private static boolean isJson(String file, String text) {

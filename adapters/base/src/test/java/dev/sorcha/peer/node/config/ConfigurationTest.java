@@ -636,11 +636,20 @@ final class ConfigurationTest {
 
   @Test
   void byteOrderMarkDecidesTheEncoding() throws Exception {
-    byte[] text = "# Büro\nPort: 70000".getBytes(StandardCharsets.UTF_16);
+    byte[] text = "# Büro\nListenPort: 70000".getBytes(StandardCharsets.UTF_16);
     Path file = Files.write(folder.resolve("peer.yaml"), text);
 
     assertThatThrownBy(() -> Configuration.of(file, Map.of(), new ConfigOptions()))
         .hasMessageContaining("70000");
+  }
+
+  @Test
+  void invalidJsonIsNotBlamedOnTheParsersSettings() throws Exception {
+    Path file = Files.writeString(folder.resolve("appsettings.json"), "{\"Port\": NaN}");
+
+    assertThatThrownBy(() -> Configuration.of(file, Map.of(), new ConfigOptions()))
+        .hasMessageContaining("'NaN'")
+        .hasMessageNotContaining("Feature");
   }
 
   @Test

@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -200,10 +201,19 @@ public final class NodeClient implements AutoCloseable {
     return json(send("POST", path, headers, Content.of(body)));
   }
 
-  /** Sends a document with any method, and returns the response. */
-  public <T> Document<T> request(String method, String path, JsonNode request, Class<T> type)
+  /** Sends the bytes of a large document with any method, and returns the response. */
+  public <T> Document<T> request(String method, String path, byte[] json, Class<T> type)
       throws NodeUnreachable, ApiProblem {
-    return document(send(method, path, JSON, text(CliJson.text(request))), type);
+    return document(send(method, path, JSON, Content.of(json)), type);
+  }
+
+  /**
+   * Sends a GET request for a large document, which is not parsed into a tree.
+   *
+   * @param parser throws an {@code IllegalArgumentException} for a wrong response
+   */
+  public <T> T read(String path, Function<byte[], T> parser) throws NodeUnreachable, ApiProblem {
+    return parse(send("GET", path, Map.of(), null), parser);
   }
 
   /** Sends a DELETE request. */
@@ -412,8 +422,12 @@ public final class NodeClient implements AutoCloseable {
   }
 
   private JsonNode json(byte[] body) throws ApiProblem {
+    return parse(body, CliJson::parse);
+  }
+
+  private <T> T parse(byte[] body, Function<byte[], T> parser) throws ApiProblem {
     try {
-      return CliJson.parse(body);
+      return parser.apply(body);
     } catch (IllegalArgumentException other) {
       throw new ApiProblem(
           502, "WRONG_ANSWER", api + " is not the API of a node: " + other.getMessage(), -1);

@@ -144,7 +144,8 @@ public final class CliJson {
     }
   }
 
-  private static JsonNode read(JsonParser in) {
+  /** Reads the value at the current token. */
+  public static JsonNode read(JsonParser in) {
     JsonToken token = in.currentToken();
     return switch (token) {
       case START_OBJECT -> {

@@ -5,6 +5,7 @@ import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.Formats;
+import dev.sorcha.peer.node.files.SyntaxError;
 import java.io.IOException;
 import java.io.InputStream;
 import tools.jackson.core.JacksonException;
@@ -64,7 +65,7 @@ final class DeadLetterExportReader {
           ExitCode.USAGE,
           name
               + ": not written by 'sorcha-peer dead export' ("
-              + Formats.sanitize(other.getOriginalMessage(), 120)
+              + Formats.sanitize(SyntaxError.reasonOf(other), 120)
               + ")");
     }
   }

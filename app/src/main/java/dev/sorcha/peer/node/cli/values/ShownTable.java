@@ -3,33 +3,34 @@ package dev.sorcha.peer.node.cli.values;
 import dev.sorcha.peer.node.api.model.ValueJson;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.Cells;
+import dev.sorcha.peer.node.cli.terminal.Console;
 import dev.sorcha.peer.node.cli.terminal.Formats;
-import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import dev.sorcha.peer.node.cli.topics.MessageText;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
 
-/** A node's response with a table. Its keys and values come from another node. */
-record ShownTable(Document<ValueJson.Content> document) {
+/**
+ * A node's response with a table. Its keys and values come from another node.
+ *
+ * @param head all members but the values
+ * @param values in the node's order
+ */
+record ShownTable(Document<ValueJson.Content> head, Map<String, byte[]> values) {
 
-  ValueJson.Content facts() {
-    return document.value();
+  static ShownTable parse(byte[] response) {
+    Map<String, byte[]> values = new LinkedHashMap<>();
+    return new ShownTable(TableDocument.read(response, values::put), values);
   }
 
-  /** Returns the values in the node's order. */
-  Map<String, byte[]> values() {
-    Map<String, byte[]> values = new LinkedHashMap<>();
-    for (var member : document.json().path("values").properties()) {
-      JsonNode value = member.getValue();
-      values.put(
-          member.getKey(),
-          value.isString()
-              ? PayloadText.decode(value.asString(), null)
-              : PayloadText.decode(null, value.path("data").asString("")));
+  ValueJson.Content facts() {
+    return head.value();
+  }
+
+  void printJson(Console console) {
+    try (LongOutput out = new LongOutput(console)) {
+      TableDocument.print(head.json(), values, out);
     }
-    return values;
   }
 
   /** {@code prices of office}. */

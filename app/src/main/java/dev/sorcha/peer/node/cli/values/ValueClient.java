@@ -8,16 +8,13 @@ import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.UsageException;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
-import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Calls the routes about values. A node without them is a {@link CommandFailed}. */
 final class ValueClient {
@@ -45,31 +42,18 @@ final class ValueClient {
   Document<ValueJson.Written> replace(
       String topic, Map<String, byte[]> values, OptionalLong version, boolean isDryRun)
       throws CommandFailed, NodeUnreachable, ApiProblem {
-    ObjectNode request = request(values, List.of());
-    version.ifPresent(known -> request.put("version", known));
-    return write("PUT", topic, request, isDryRun);
+    return write("PUT", topic, TableDocument.request(values, List.of(), version), isDryRun);
   }
 
   Document<ValueJson.Written> update(
       String topic, Map<String, byte[]> values, List<String> deleted, boolean isDryRun)
       throws CommandFailed, NodeUnreachable, ApiProblem {
-    return write("PATCH", topic, request(values, deleted), isDryRun);
-  }
-
-  private static ObjectNode request(Map<String, byte[]> values, List<String> deleted) {
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
-    ObjectNode members = request.putObject("values");
-    values.forEach((key, value) ->
-        PayloadText.utf8(value)
-            .ifPresentOrElse(
-                text -> members.put(key, text),
-                () -> PayloadText.put(members.putObject(key), value)));
-    deleted.forEach(members::putNull);
-    return request;
+    byte[] request = TableDocument.request(values, deleted, OptionalLong.empty());
+    return write("PATCH", topic, request, isDryRun);
   }
 
   private Document<ValueJson.Written> write(
-      String method, String topic, JsonNode request, boolean isDryRun)
+      String method, String topic, byte[] request, boolean isDryRun)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     String path = pathOf(topic) + (isDryRun ? "?dryRun=true" : "");
     return call(() -> client.request(method, path, request, ValueJson.Written.class));
@@ -110,7 +94,13 @@ final class ValueClient {
   }
 
   private ShownTable get(String path) throws CommandFailed, NodeUnreachable, ApiProblem {
-    return new ShownTable(call(() -> client.get(path, ValueJson.Content.class)));
+    return call(() -> client.read(path, ShownTable::parse));
+  }
+
+  /** Passes on the entries of the node's own table, without keeping them. */
+  void forEachOwn(String topic, BiConsumer<String, byte[]> entries)
+      throws NodeUnreachable, ApiProblem {
+    var _ = client.read(pathOf(topic), response -> TableDocument.read(response, entries));
   }
 
   /**

@@ -40,7 +40,7 @@ final class ValuesGetCommand extends NodeCommand {
     PayloadInput.Text.requireDecoded("KEY", key);
     ShownTable table = new ValueClient(client()).table(topic, options.origin(), key);
     if (output.isJson()) {
-      console().print(table.document());
+      table.printJson(console());
     }
     options.check(table, console());
     byte[] value = table.values().get(key);

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.cli.values;
 
+import dev.sorcha.peer.core.model.TextWidth;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.ListFormat;
@@ -10,12 +11,10 @@ import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
-import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import dev.sorcha.peer.node.cli.terminal.StandardStreams;
-import dev.sorcha.peer.node.input.CsvTable;
-import java.util.ArrayList;
-import java.util.List;
+import dev.sorcha.peer.node.input.CsvCells;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,6 +37,9 @@ import picocli.CommandLine.Parameters;
           + " hold every value. Exit status 4: this node does not have the table."
     })
 final class ValuesListCommand extends NodeCommand {
+
+  /** A longer key moves only its own value. */
+  private static final int MAX_KEY_WIDTH = 60;
 
   @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "The topic of the table.")
   private @Nullable String topic;
@@ -62,41 +64,53 @@ final class ValuesListCommand extends NodeCommand {
 
   private void print(ShownTable table) throws CommandFailed, NodeUnreachable {
     if (output.format() == ListFormat.JSON) {
-      console().print(table.document());
+      table.printJson(console());
       options.check(table, console());
       return;
     }
     options.check(table, console());
-    List<String> lines =
-        output.format() == ListFormat.CSV
-            ? csv(table.values())
-            : Formats.table(
-                List.of("KEY", "VALUE"),
-                table.values().entrySet(),
-                row ->
-                    List.of(
-                        PayloadText.escape(row.getKey()),
-                        PayloadText.line(row.getValue(), row.getValue().length)));
-    // One write, because the console flushes each.
-    console().print(String.join(System.lineSeparator(), lines));
+    try (LongOutput out = new LongOutput(console())) {
+      if (output.format() == ListFormat.CSV) {
+        printCsv(table.values(), out);
+      } else {
+        printColumns(table.values(), out);
+      }
+    }
     console().say(table.summary(client().now()));
   }
 
-  private List<String> csv(Map<String, byte[]> values) throws CommandFailed {
-    boolean hasViewer = StandardStreams.hasViewer(console());
-    List<String> lines = new ArrayList<>(List.of(CsvTable.HEADER));
+  private static void printColumns(Map<String, byte[]> values, LongOutput out) {
+    int width =
+        values.keySet().stream()
+            .mapToInt(key -> TextWidth.of(PayloadText.escape(key)))
+            .filter(it -> it <= MAX_KEY_WIDTH)
+            .reduce("KEY".length(), Math::max);
+    out.line(columns("KEY", "VALUE", width));
+    values.forEach((key, value) ->
+        out.line(columns(PayloadText.escape(key), PayloadText.line(value, value.length), width)));
+  }
+
+  private static String columns(String key, String value, int width) {
+    return (key + " ".repeat(Math.max(0, width - TextWidth.of(key)) + 2) + value).stripTrailing();
+  }
+
+  private void printCsv(Map<String, byte[]> values, LongOutput out) throws CommandFailed {
+    // Before any output, because half a listing would pass for a table.
     for (var row : values.entrySet()) {
-      String line =
-          PayloadText.utf8(row.getValue())
-              .map(text -> CsvTable.cell(row.getKey()) + "," + CsvTable.cell(text))
-              .filter(text -> text.chars().noneMatch(CsvTable::isForbidden))
-              .orElseThrow(() ->
-                  new CommandFailed(
-                      ExitCode.FAILED,
-                      "CSV cannot hold the binary data or control characters of '%s'; use --output json"
-                          .formatted(Cells.text(row.getKey()))));
-      lines.add(hasViewer ? CliJson.escapeInvisible(line) : line);
+      if (PayloadText.utf8(row.getValue())
+          .filter(text -> (row.getKey() + text).chars().noneMatch(CsvCells::isForbidden))
+          .isEmpty()) {
+        throw new CommandFailed(
+            ExitCode.FAILED,
+            "CSV cannot hold the binary data or control characters of '%s'; use --output json"
+                .formatted(Cells.text(row.getKey())));
+      }
     }
-    return lines;
+    boolean hasViewer = StandardStreams.hasViewer(console());
+    out.line(CsvCells.HEADER);
+    values.forEach((key, value) -> {
+      String line = CsvCells.row(key, new String(value, StandardCharsets.UTF_8));
+      out.line(hasViewer ? CliJson.escapeInvisible(line) : line);
+    });
   }
 }

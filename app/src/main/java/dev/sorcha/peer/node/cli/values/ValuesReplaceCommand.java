@@ -4,6 +4,7 @@ import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.NodeCommand;
 import dev.sorcha.peer.node.cli.command.UsageException;
+import dev.sorcha.peer.node.cli.terminal.Cells;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import dev.sorcha.peer.node.cli.terminal.InputFiles;
@@ -11,6 +12,9 @@ import dev.sorcha.peer.node.cli.terminal.StandardStreams;
 import dev.sorcha.peer.node.input.TableInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,20 +27,31 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples%n",
     footer = {
       "  sorcha-peer values replace prices prices.csv --header --dry-run",
+      "  sorcha-peer values replace prices a.csv --key-column sku --value-column price",
       "  echo '{\"tea\": 2.70, \"milk\": 1.10}' | sorcha-peer values replace prices -",
       "",
       "This creates the table, or deletes the keys that the file lacks. Keys and values stay text,"
-          + " so 2,70 and 007 keep their characters.",
+          + " so 2,70 and 007 keep their characters. A dry run shows the file's first 5 entries,"
+          + " and up to 20 each of the added (+), changed (~) and deleted (-) keys. JSON output has"
+          + " them in 'preview'.",
       "",
-      "JSON is an object of strings, numbers, booleans and {\"data\": BASE64}, or the output of"
-          + " 'values list TOPIC --output json'.",
+      "With --key-column and --value-column, the header of CSV is the first row with both names, in"
+          + " upper or lower case. Commas, semicolons, tabs or | separate the columns. Rows above"
+          + " the header and other columns are ignored.",
       "",
-      "CSV has a column of keys and a column of values, in UTF-8 or UTF-16. The first row, or a"
-          + " line such as sep=;, shows whether commas, semicolons or tabs separate them. Empty"
-          + " rows, empty columns and spaces outside quotes are ignored, as is an apostrophe before"
-          + " =, +, - or @. The first row is skipped if it reads key,value. If its value is a word,"
-          + " and all other rows have numbers or there are none, you must add --header or"
-          + " --no-header."
+      "Otherwise CSV has only keys and values, separated by commas, semicolons or tabs, or as a"
+          + " first line such as sep=| says. The first row is skipped if it reads key,value. If it"
+          + " looks like another header, add --header or --no-header. A file that could be read in"
+          + " two ways is refused.",
+      "",
+      "Empty rows, empty columns and spaces outside quotes are ignored, as is an apostrophe before"
+          + " =, +, - or @. The cell =\"007\" is read as 007. A key that a spreadsheet has rounded,"
+          + " such as 4.00638E+12, is refused.",
+      "",
+      "JSON is an object of strings, numbers, booleans and {\"data\": BASE64}, the body of the"
+          + " API's request, or the output of 'values list TOPIC --output json'. For a list or an"
+          + " object of records, the two options name their members. Without --key-column, the"
+          + " names in the object are the keys."
     })
 final class ValuesReplaceCommand extends NodeCommand {
 
@@ -45,6 +60,26 @@ final class ValuesReplaceCommand extends NodeCommand {
 
   @Parameters(index = "1", paramLabel = "FILE", description = "A file, or - for standard input.")
   private String file = "";
+
+  @Option(
+      names = "--key-column",
+      paramLabel = "NAME",
+      description = "The column of CSV, or the member of JSON records, that has the keys.")
+  private @Nullable String keyColumn;
+
+  @Option(
+      names = "--value-column",
+      paramLabel = "NAME",
+      description = "The column or member that has the values.")
+  private @Nullable String valueColumn;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description =
+          "The encoding of a file without a byte order mark, such as windows-1252 (default:"
+              + " UTF-8).")
+  private String encoding = "UTF-8";
 
   @Option(names = "--header", description = "Skip the first row of CSV.")
   private boolean hasHeader;
@@ -73,22 +108,53 @@ final class ValuesReplaceCommand extends NodeCommand {
     if (table.values().isEmpty() && !allowsEmpty) {
       throw refusal("it has no keys; --allow-empty publishes an empty table to every site");
     }
-    options.report(
-        new ValueClient(client())
-            .replace(topic, table.values(), table.version(), options.isDryRun()),
-        console());
+    table.warnings().forEach(warning -> console().say(fileName() + ": " + warning));
+    ValueClient node = new ValueClient(client());
+    var response = node.replace(topic, table.values(), table.version(), options.isDryRun());
+    if (options.isDryRun()) {
+      options.report(response, Preview.of(table.values(), topic, node), console());
+    } else {
+      options.report(response, console());
+    }
     return ExitCode.OK;
   }
 
   private TableInput read() throws CommandFailed {
-    TableInput.FirstRow firstRow = firstRow();
+    TableInput.Layout layout = layout();
+    Charset charset = charset();
     try (InputStream in = InputFiles.open(console(), file)) {
-      return TableInput.read(in, file, firstRow);
-    } catch (IOException broken) {
-      throw InputFiles.unreadable(file, broken);
+      return TableInput.read(in, file, layout, charset);
     } catch (TableInput.Refused refused) {
       throw refusal(String.valueOf(refused.getMessage()));
+    } catch (IOException broken) {
+      throw InputFiles.unreadable(file, broken);
     }
+  }
+
+  private Charset charset() {
+    try {
+      return Charset.forName(encoding);
+    } catch (IllegalArgumentException unknown) {
+      throw new UsageException(
+          "--encoding: '%s' is unknown (expected: a name such as windows-1252 or UTF-16LE)"
+              .formatted(Cells.text(encoding)));
+    }
+  }
+
+  private TableInput.Layout layout() {
+    if (valueColumn == null) {
+      if (keyColumn != null) {
+        throw new UsageException("--key-column: it needs --value-column");
+      }
+      return firstRow();
+    }
+    if (firstRow() == TableInput.FirstRow.VALUES) {
+      throw new UsageException("--no-header, --value-column: both given (expected: at most one)");
+    }
+    if (valueColumn.equalsIgnoreCase(keyColumn)) {
+      throw new UsageException("--key-column, --value-column: the same name (expected: two)");
+    }
+    return new TableInput.Names(Optional.ofNullable(keyColumn), valueColumn);
   }
 
   private TableInput.FirstRow firstRow() {
@@ -102,7 +168,10 @@ final class ValuesReplaceCommand extends NodeCommand {
   }
 
   private CommandFailed refusal(String reason) {
-    String name = file.equals(StandardStreams.NAME) ? "standard input" : file;
-    return new CommandFailed(ExitCode.USAGE, name + ": " + reason);
+    return new CommandFailed(ExitCode.USAGE, fileName() + ": " + reason);
+  }
+
+  private String fileName() {
+    return file.equals(StandardStreams.NAME) ? "standard input" : file;
   }
 }

@@ -159,10 +159,13 @@ final class ValuesWatchCommand extends NodeCommand {
     isWaiting = false;
     if (!output.isJson()) {
       Map<String, byte[]> values = table.values();
-      console().print(table.summary(now) + changesTo(values));
+      try (LongOutput out = new LongOutput(console())) {
+        out.line(table.summary(now));
+        printChanges(values, out);
+      }
       shown = values;
     } else {
-      console().print(table.document());
+      table.printJson(console());
       if (!table.facts().complete()) {
         console().say(table.summary(now));
       }
@@ -174,23 +177,16 @@ final class ValuesWatchCommand extends NodeCommand {
     }
   }
 
-  /** Formats a line for each difference, with a line end before it. */
-  private String changesTo(Map<String, byte[]> values) {
-    StringBuilder lines = new StringBuilder();
+  private void printChanges(Map<String, byte[]> values, LongOutput out) {
     values.forEach((key, value) -> {
       if (!Arrays.equals(value, shown.get(key))) {
-        lines.append(
-            "%n%c %s  %s"
-                .formatted(
-                    shown.containsKey(key) ? '~' : '+',
-                    PayloadText.escape(key),
-                    PayloadText.line(value, value.length)));
+        String sign = shown.containsKey(key) ? "~ " : "+ ";
+        out.line(sign + PayloadText.escape(key) + "  " + PayloadText.line(value, value.length));
       }
     });
     shown.keySet().stream()
         .filter(key -> !values.containsKey(key))
-        .forEach(key -> lines.append("%n- %s".formatted(PayloadText.escape(key))));
-    return lines.toString();
+        .forEach(key -> out.line("- " + PayloadText.escape(key)));
   }
 
   private final class Notices implements Resumption.Listener {

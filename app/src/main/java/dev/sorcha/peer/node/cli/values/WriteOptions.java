@@ -8,17 +8,29 @@ import dev.sorcha.peer.node.cli.terminal.Console;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The options of the commands that write a table, and their report. */
 final class WriteOptions {
 
-  @Option(names = "--dry-run", description = "Only count what would be added, changed and deleted.")
+  @Option(
+      names = "--dry-run",
+      description = "Only report what would be added, changed and deleted.")
   private boolean isDryRun;
 
   @Mixin private TextOutput output = new TextOutput();
 
   boolean isDryRun() {
     return isDryRun;
+  }
+
+  void report(Document<ValueJson.Written> response, Preview preview, Console console) {
+    if (output.isJson()) {
+      console.print(((ObjectNode) response.json()).set("preview", preview.json()));
+    } else {
+      report(response, console);
+      preview.lines().forEach(console::print);
+    }
   }
 
   void report(Document<ValueJson.Written> response, Console console) {
