@@ -115,15 +115,16 @@ def test_a_watch_continues_from_its_last_table_after_quiet_times_and_failures(fa
 
 def test_a_watch_yields_whole_tables_after_changes_and_confirmations(fake: FakeNode) -> None:
     state = {"topic": "t", "origin": {"id": "o"}, "version": 1, "complete": True, "confirmedAt": 1000}
+    responses: list[dict[str, object]] = [
+        {"etag": "a", "values": {"milk": "1", "salt": "2", "tea": "3"}},
+        {"etag": "b", "base": "other", "deleted": ["tea"], "values": {}},
+        {"etag": "b", "base": "a", "deleted": ["salt", "absent"], "values": {"jam": "4", "milk": "5"}},
+        {"etag": "b", "base": "b", "deleted": [], "values": {}, "confirmedAt": 2000},
+        {"etag": "c", "values": {"rice": "6"}},
+    ]
     with fake.client(patience=0) as peer:
         watching = in_thread(lambda: list(islice(peer.values("t").watch(), 4)))
-        for members in [
-            {"etag": "a", "values": {"milk": "1", "salt": "2", "tea": "3"}},
-            {"etag": "b", "base": "other", "deleted": ["tea"], "values": {}},
-            {"etag": "b", "base": "a", "deleted": ["salt", "absent"], "values": {"jam": "4", "milk": "5"}},
-            {"etag": "b", "base": "b", "deleted": [], "values": {}, "confirmedAt": 2000},
-            {"etag": "c", "values": {"rice": "6"}},
-        ]:
+        for members in responses:
             fake.next().respond(state | members, 200)
         changed = [("jam", "4"), ("milk", "5"), ("tea", "3")]
         assert [(list(each.items()), each.confirmed_at) for each in watching.result(TIMEOUT)] == [
