@@ -84,7 +84,7 @@ final class ValueWriter {
     /** It holds no entries, because its caller may give up long before the outcome is known. */
     final CompletableFuture<Write.Result> result;
 
-    final long time;
+    long time;
     Optional<CompletableFuture<PublishResult>> attempt = Optional.empty();
     Optional<Charge> charge = Optional.empty();
     boolean mayBeStored;
@@ -391,7 +391,9 @@ final class ValueWriter {
       }
     } else if (flight.attempt.get().isDone()) {
       PublishResult outcome = flight.attempt.get().resultNow();
-      if (outcome instanceof PublishResult.Published) {
+      if (outcome instanceof PublishResult.Published published) {
+        // With another time, its copy from the index would look like a confirmation.
+        flight.time = published.signedAt().orElse(flight.time);
         // After an error, the flight remains, and this is repeated.
         commit(follower, topic, flight);
         flights.remove(topic);

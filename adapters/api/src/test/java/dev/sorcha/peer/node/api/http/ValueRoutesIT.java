@@ -216,6 +216,21 @@ final class ValueRoutesIT {
   }
 
   @Test
+  void ownWriteHasItsSignedTimeAtOnceSoThatNoConfirmationFollows() throws Exception {
+    List<Long> confirmed = new ArrayList<>();
+    for (String method : List.of("PUT", "PATCH", "PATCH", "PATCH")) {
+      call(method, "/prices", tableOf(2_000, confirmed.size()));
+      confirmed.add(get("/prices?key=0").required("confirmedAt").asLong());
+    }
+    await().until(() -> node.topics.lastPosition() == confirmed.size());
+
+    ApiClient api = ApiClient.at(http.uri() + "/api/v1").withToken(node.apis.token());
+    assertThat(json(api.get("/messages?topics=prices")).findValues("publishedAt"))
+        .map(JsonNode::asLong)
+        .isEqualTo(confirmed);
+  }
+
+  @Test
   void waitingWatchesHaveTheirOwnLimitAndLeaveTheStreamsToSubscribers() throws Exception {
     List<RawHttp> open = new ArrayList<>();
     try {

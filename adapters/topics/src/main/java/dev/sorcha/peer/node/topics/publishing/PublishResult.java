@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The outcome of a request to publish. */
 public sealed interface PublishResult {
@@ -25,9 +26,21 @@ public sealed interface PublishResult {
    *
    * @param envelope the hash of the transaction that carries them
    * @param already whether an earlier request with the same ID has published them
+   * @param signedAt the envelope's time in Unix milliseconds, which a retry does not know
    */
-  record Published(TxId envelope, long epoch, long firstNumber, int count, boolean already)
-      implements PublishResult {}
+  record Published(
+      TxId envelope,
+      long epoch,
+      long firstNumber,
+      int count,
+      boolean already,
+      OptionalLong signedAt)
+      implements PublishResult {
+
+    public Published(TxId envelope, long epoch, long firstNumber, int count, boolean already) {
+      this(envelope, epoch, firstNumber, count, already, OptionalLong.empty());
+    }
+  }
 
   /** The node has refused the envelope. After some codes, it may have kept it nevertheless. */
   record Refused(Report.Refusal code, String detail) implements PublishResult {}

@@ -382,9 +382,10 @@ final class TopicWriter {
     counter.onPublished(envelope.keys.count());
     TxId id = envelope.transaction.id();
     long number = envelope.keys.header().firstNumber();
+    OptionalLong time = OptionalLong.of(envelope.keys.header().time());
     for (Request request : envelope.requests) {
       int count = request.count();
-      request.end(new PublishResult.Published(id, place.epoch(), number, count, false));
+      request.end(new PublishResult.Published(id, place.epoch(), number, count, false, time));
       number += count;
     }
   }
