@@ -44,11 +44,6 @@ class Chain:
         if result.returncode != 0:
             raise SystemExit(f"sorcha-peer {' '.join(arguments)} failed")
 
-    def configure(self, node: str, settings: str = "") -> None:
-        draft = self.folder / f"{node}.yaml.new"
-        draft.write_text(CONFIG + settings)
-        draft.replace(self.folder / f"{node}.yaml")
-
     def add_token(self, node: str, name: str, rights: str) -> str:
         """Does what `sorcha-peer token add` does, for a node that has not started yet."""
         token = secrets.token_urlsafe(32)
@@ -60,7 +55,7 @@ class Chain:
         return token
 
     def start_node(self, node: str, invitation: str = "") -> None:
-        self.configure(node)
+        (self.folder / f"{node}.yaml").write_text(CONFIG)
         command = [self.program, "run", "--config", f"{node}.yaml", "--data-dir", node, "--name", node]
         self._start(node, command, {"PeerService__Security__Invitation": invitation} if invitation else {})
         log = self.folder / f"{node}.log"

@@ -16,7 +16,6 @@ from sorcha_peer import PeerError, Values
 
 HUBS = ("office", "depot")
 SHOPS = {"name": "shop", "uses": 3, "role": "leaf", "receive": ["all.*"], "publish": ["sales.{name}"]}
-SHORT_RETENTION = "TransactionDistribution: {TransactionCacheTTL: 1s}\nRetention: {OwnAge: 1s}\n"
 
 
 class Demo:
@@ -47,16 +46,11 @@ class Demo:
         self.sell_and_repeat()
         print("4. shop-1 sells while both hubs are frozen, and while its own node is dead.")
         self.sell_offline()
-        print("5. The hubs prune all prices. Then a price changes, and shop-3 opens.")
-        self.prune_prices()
+        print("5. A price changes, and shop-3 opens.")
         self.change_price("tea", "270")
         self.open_shop("shop-3", invitation)
-        self.chain.wait("shop-3 has the change", lambda: till.price_list(self.tills["shop-3"]))
-        self.show_prices("shop-3")
-        print("6. Head office publishes the whole table again, as its node does once a day.")
-        self.office.replace(self.prices)
         self.show_current_prices(*self.tills)
-        print("7. Head office fails, and each shop sells ten more articles.")
+        print("6. Head office fails, and each shop sells ten more articles.")
         self.sell_without_office()
         print("Every sale is in the database exactly once.")
 
@@ -142,22 +136,12 @@ class Demo:
         self.chain.start_node("shop-1")
         self.show_sales()
 
-    def prune_prices(self) -> None:
-        self.configure_hubs(SHORT_RETENTION)
-        self.chain.wait("the hubs have pruned", lambda: not any(self.messages(hub, till.PRICES) for hub in HUBS))
-        self.configure_hubs("")
-
     def sell_without_office(self) -> None:
         self.chain.wait("every shop knows both hubs", lambda: all(self.knows_both_hubs(shop) for shop in self.tills))
         self.chain.kill("office-sales", "office")
         for shop in self.tills:
             self.sell(shop, "tea", 10)
         self.show_sales()
-
-    def configure_hubs(self, settings: str) -> None:
-        for hub in HUBS:
-            self.chain.configure(hub, settings)
-            self.chain.operator(hub).request("POST", "/config/reload", {})
 
     def sell(self, shop: str, article: str, count: int) -> None:
         for _ in range(count):
