@@ -1,11 +1,15 @@
 package dev.sorcha.peer.node.order;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.seeds.Seeds;
+import dev.sorcha.peer.support.ApiClient;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -13,16 +17,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Measures a launched node's CPU time for the change of one key, in a small and a large table that
- * the Java library watches. Each change waits until all its watchers have it, so none is skipped.
+ * eight clients watch. Each change waits until all its watchers have it, so none is skipped.
  */
 @Tag("long")
 final class WatchBenchmarkIT {
@@ -31,7 +38,7 @@ final class WatchBenchmarkIT {
   private static final int WATCHERS = 8;
   private static final int WARM_UP_PAIRS = 3;
   private static final int PAIRS = 7;
-  private static final int CHANGES_PER_RUN = 40;
+  private static final int CHANGES_PER_RUN = 100;
   private static final double MAX_RATIO = 1.5;
 
   private final Random random = new Random(Seeds.next(122));
@@ -47,9 +54,13 @@ final class WatchBenchmarkIT {
               .awaitReady(1)
               .run()
               .process();
-      try (PeerClient client = PeerClient.builder().dataFolder(office.dataDir()).build()) {
-        Watched small = new Watched(client, new TableLedger(office, "prices.small", random), SMALL);
-        Watched large = new Watched(client, new TableLedger(office, "prices.large", random), LARGE);
+      try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+          ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        ApiClient api = office.client().over(http);
+        Watched small =
+            new Watched(api, threads, new TableLedger(office, "prices.small", random), SMALL);
+        Watched large =
+            new Watched(api, threads, new TableLedger(office, "prices.large", random), LARGE);
         double[] ofSmall = new double[PAIRS];
         double[] ofLarge = new double[PAIRS];
         for (int pair = -WARM_UP_PAIRS; pair < PAIRS; pair++) {
@@ -82,46 +93,51 @@ final class WatchBenchmarkIT {
     return Arrays.stream(values).sorted().toArray()[values.length / 2];
   }
 
-  /** A table with its watchers, which report the size of each table and the value of one key. */
+  /** A table whose watchers ask for its changes as the libraries do, but keep no copy of it. */
   private static final class Watched {
-    private final PeerClient client;
-    private final String topic;
+    private final ApiClient api;
+    private final ExecutorService threads;
+    private final String path;
     private final String key;
-    private final int size;
-    private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
+    private String etag;
     private int changes;
 
-    Watched(PeerClient client, TableLedger table, int size) throws Exception {
-      this.client = client;
-      this.topic = table.topic;
-      this.size = size;
+    Watched(ApiClient api, ExecutorService threads, TableLedger table, int size) throws Exception {
+      this.api = api;
+      this.threads = threads;
+      this.path = "/values/" + table.topic;
       table.replace(table.drawPrices(size));
       this.key = List.copyOf(table.values().keySet()).getFirst();
-      for (int i = 0; i < WATCHERS; i++) {
-        var _ =
-            client
-                .values(topic)
-                .watch(it -> reports.add(it.values().size() + " " + it.text(key).orElse("")));
-        awaitReports(1, String.valueOf(table.values().get(key)));
-      }
+      this.etag = json(api.get(path)).required("etag").asString();
     }
 
     double millisPerChange(Process node) throws Exception {
       Duration before = node.info().totalCpuDuration().orElseThrow();
       for (int i = 0; i < CHANGES_PER_RUN; i++) {
-        String price = String.valueOf(++changes);
-        client.values(topic).update(Map.of(key, price)).toCompletableFuture().get();
-        awaitReports(WATCHERS, price);
+        change(String.valueOf(++changes));
       }
       Duration used = node.info().totalCpuDuration().orElseThrow().minus(before);
       return used.toMillis() / (double) CHANGES_PER_RUN;
     }
 
-    private void awaitReports(int count, String price) throws InterruptedException {
-      for (int i = 0; i < count; i++) {
-        assertThat(reports.poll(Site.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-            .isEqualTo(size + " " + price);
+    private void change(String price) throws Exception {
+      String watch = path + "?changes=true&after=" + URLEncoder.encode(etag, UTF_8);
+      List<Future<JsonNode>> watchers =
+          Stream.generate(() -> threads.submit(() -> json(api.get(watch))))
+              .limit(WATCHERS)
+              .toList();
+      String body = JsonMapper.shared().writeValueAsString(Map.of("values", Map.of(key, price)));
+      var _ = json(api.call("PATCH", path, body));
+      for (Future<JsonNode> watcher : watchers) {
+        JsonNode update = watcher.get();
+        assertThat(update.required("values").required(key).asString()).isEqualTo(price);
+        etag = update.required("etag").asString();
       }
+    }
+
+    private static JsonNode json(HttpResponse<String> response) {
+      assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
+      return JsonMapper.shared().readTree(response.body());
     }
   }
 }
