@@ -82,7 +82,7 @@ record DeclaredNames(Surface surface, Sources sources) {
         String.join(
             " ", groups("(?m)^(export [^;=]*)", sources.text("client-typescript/src/index\\.ts")));
     String member = "(?m)^  (?:(?:static|async|readonly|get) )*\\*?(\\w+)\\??[(:<]";
-    publicTypes("export (?:class|interface|type)", sources.text(Sources.TYPESCRIPT), exports)
+    publicTypes("(?:export )?(?:class|interface|type)", sources.text(Sources.TYPESCRIPT), exports)
         .forEach((type, body) -> {
           Name owner = surface.offer(Name.of("TypeScript type", type), shown.contains(type));
           groups(member, body).forEach(word -> member(owner, word, shown));
