@@ -3,13 +3,13 @@ package dev.sorcha.peer.client;
 import dev.sorcha.peer.client.internal.KeyOrder;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** A watch's own copy of a table, to which it applies changes. One thread uses it. */
 final class WatchedTable {
 
-  private final SortedMap<String, byte[]> values = new TreeMap<>(KeyOrder::compare);
+  private final NavigableMap<String, byte[]> values = new TreeMap<>(KeyOrder::compare);
 
   /** Returns the whole table. A handler may keep or overwrite its arrays. */
   ValueTable after(Transport.TableUpdate update) {

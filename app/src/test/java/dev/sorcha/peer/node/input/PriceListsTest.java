@@ -42,7 +42,7 @@ final class PriceListsTest {
     try {
       return entries(read(file.getBytes(UTF_8), layout, UTF_8));
     } catch (Refused refused) {
-      return refused.getMessage();
+      return String.valueOf(refused.getMessage());
     }
   }
 

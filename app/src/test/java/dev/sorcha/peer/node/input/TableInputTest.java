@@ -164,6 +164,7 @@ final class TableInputTest {
     assertEndlessIsRefused(row -> row == 0 ? "{\"a\":\"" : "x".repeat(999), "line 1: too long");
   }
 
+  @SuppressWarnings("JdkObsolete") // SequenceInputStream takes only an Enumeration.
   private static void assertEndlessIsRefused(IntFunction<String> parts, String message) {
     var in =
         new SequenceInputStream(

@@ -18,6 +18,8 @@ import org.apache.commons.io.input.BOMInputStream;
 public record EncodedText(InputStream bytes, Charset charset) {
 
   /**
+   * Reads the byte order mark, if there is one.
+   *
    * @param unmarked the encoding of a text without a mark
    */
   public static EncodedText open(InputStream in, Charset unmarked) throws IOException {

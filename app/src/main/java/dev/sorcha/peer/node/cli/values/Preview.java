@@ -6,10 +6,9 @@ import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.PayloadText;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -60,15 +59,16 @@ final class Preview {
   static Preview of(Map<String, byte[]> values, String topic, ValueClient node)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     Preview preview = new Preview(values);
-    Set<String> newKeys = new LinkedHashSet<>(values.keySet());
+    Map<String, byte[]> added = new LinkedHashMap<>(values);
     try {
       node.forEachOwn(
           topic,
           (key, old) -> {
-            if (!newKeys.remove(key)) {
+            byte[] value = added.remove(key);
+            if (value == null) {
               preview.deleted.add(key, old);
-            } else if (!Arrays.equals(old, values.get(key))) {
-              preview.changed.add(key, old, values.get(key));
+            } else if (!Arrays.equals(old, value)) {
+              preview.changed.add(key, old, value);
             }
           });
     } catch (ApiProblem problem) {
@@ -76,7 +76,7 @@ final class Preview {
         throw problem;
       }
     }
-    newKeys.forEach(key -> preview.added.add(key, values.get(key)));
+    added.forEach((key, value) -> preview.added.add(key, value));
     return preview;
   }
 
