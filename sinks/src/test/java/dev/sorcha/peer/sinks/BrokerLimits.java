@@ -18,7 +18,7 @@ final class BrokerLimits {
   boolean announcesPacketBytes = true;
   int queue = 1_000_000;
   int grantedQos = 1;
-  int maximumQos = 1;
+  volatile int maximumQos = 1;
   long expirySeconds;
   boolean hasSubscriptionIds = true;
   boolean hasRetain = true;

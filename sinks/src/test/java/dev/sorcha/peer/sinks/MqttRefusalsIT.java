@@ -157,9 +157,7 @@ final class MqttRefusalsIT {
     await().atMost(TIMEOUT).until(() -> bridge.count("takes only QoS 0") >= 2);
     assertThat(received()).isEmpty();
 
-    synchronized (broker) {
-      limits.maximumQos = 1;
-    }
+    limits.maximumQos = 1;
     awaitEnd(bridge, 0);
 
     assertThat(received()).containsExactly("1", "end");
