@@ -48,7 +48,7 @@ final class CsvTable {
     if (cells.size() <= Math.max(columns.key(), columns.value())) {
       throw new Refused(
           row.line(),
-          "a column is missing (expected: a key and a value, separated by %s)"
+          "a column is missing (expected: a key and a value, separated by %s); delete the line if it is a heading or a note"
               .formatted(CsvSeparator.nameOf(columns.separator())));
     }
     String value = CsvCells.textOf(row.line(), cells.get(columns.value()));

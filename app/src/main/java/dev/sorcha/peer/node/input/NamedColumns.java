@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -16,10 +17,14 @@ import java.util.stream.IntStream;
  *
  * @param width the number of cells that a row may have, if those beyond the header are empty
  */
-record NamedColumns(char separator, Row header, int key, int value, int width)
+record NamedColumns(
+    char separator, Row header, String keyName, String valueName, int key, int value, int width)
     implements CsvColumns {
 
   private static final List<Character> SEPARATORS = List.of('\t', ';', ',', '|');
+
+  /** Another separator and a whole number, such as the end of {@code tea;2}. */
+  private static final Pattern ENDS_IN_A_CELL = Pattern.compile("[;|\\t]\\h?[0-9]++$");
 
   private static final int MAX_SHOWN_NAMES = 20;
 
@@ -47,7 +52,9 @@ record NamedColumns(char separator, Row header, int key, int value, int width)
           // A comma in a cell of every row would look the same, if the last column is empty.
           boolean isClear = separator != ',' || valueColumn == row.cells().size() - 1;
           int width = row.cells().size() + (isPadded && isClear ? 1 : 0);
-          found.add(new NamedColumns(separator, row, columnOf(row, key), valueColumn, width));
+          found.add(
+              new NamedColumns(
+                  separator, row, key, names.value(), columnOf(row, key), valueColumn, width));
           break;
         }
       }
@@ -102,8 +109,7 @@ record NamedColumns(char separator, Row header, int key, int value, int width)
 
   @Override
   public boolean isEntry(Row row) throws Refused {
-    if (row.line() <= header.line()
-        || (row.cell(key).equals(header.cell(key)) && row.cell(value).equals(header.cell(value)))) {
+    if (row.line() <= header.line() || isRepeatedHeader(row)) {
       return false;
     }
     boolean isTooLong = row.cells().size() > width || !row.cell(header.cells().size()).isEmpty();
@@ -114,7 +120,52 @@ record NamedColumns(char separator, Row header, int key, int value, int width)
               .formatted(
                   row.cells().size(), header.cells().size(), CsvSeparator.nameOf(separator)));
     }
-    return !row.cell(key).isEmpty() || !row.cell(value).isEmpty();
+    if (row.cell(key).isEmpty() && row.cell(value).isEmpty()) {
+      return false;
+    }
+    requireCellsInPlace(row);
+    return true;
+  }
+
+  /** A list may repeat its header on each page, but a later part may also have other columns. */
+  private boolean isRepeatedHeader(Row row) throws Refused {
+    if (isNamed(row.cell(key), keyName) && isNamed(row.cell(value), valueName)) {
+      return true;
+    }
+    if (!CsvFirstRow.isNumber(row.cell(value)) && has(row, keyName) && has(row, valueName)) {
+      throw new Refused(
+          row.line(),
+          "this header has other columns than that in line %d; give all rows the same columns"
+              .formatted(header.line()));
+    }
+    return false;
+  }
+
+  /**
+   * Refuses a row that is valid CSV, but in which another cell may have taken the value's place.
+   */
+  private void requireCellsInPlace(Row row) throws Refused {
+    int size = row.cells().size();
+    int last = Math.max(key, value);
+    // A missing cell moves the value only if another column precedes it.
+    if (last > 1 && size > last && size <= header.cells().lastIndexOf(header.filled().getLast())) {
+      throw new Refused(
+          row.line(),
+          "the row has %d cells, but the header has %d; write the separators of empty cells too"
+              .formatted(size, header.cells().size()));
+    }
+    if (row.cells().stream().anyMatch(it -> it.indexOf(separator) == 0 && it.contains("\n"))) {
+      throw new Refused(
+          row.line(), "a lone quote joins this row to the next; replace each ditto mark by text");
+    }
+    if (separator == ','
+        && ENDS_IN_A_CELL.matcher(row.cell(key)).find()
+        && CsvFirstRow.isNumber(row.cell(value))) {
+      throw new Refused(
+          row.line(),
+          "the comma after %s may be a decimal one; use the same separator as in the header"
+              .formatted(TableRows.quoted(row.cell(key))));
+    }
   }
 
   /** A separator within a cell also makes a row too long, and moves the following cells. */

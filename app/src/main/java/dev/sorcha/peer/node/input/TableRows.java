@@ -25,6 +25,9 @@ final class TableRows {
   private static final Pattern FAILED_FORMULA =
       Pattern.compile("#(?:N/A|NV|[A-Z/0]{3,8}[!?]|#{2,20})");
 
+  private static final Pattern TOTAL =
+      Pattern.compile("(?i)(?:(?:grand |sub-?)?totale?|sum|summe|gesamt|totaal):?");
+
   private final Map<String, byte[]> values = new LinkedHashMap<>();
   private final Map<String, Oddity> oddities = new LinkedHashMap<>();
 
@@ -71,6 +74,9 @@ final class TableRows {
   private void noteOddities(long line, String key, byte[] value) {
     if (!CsvCells.trimmed(key).equals(key)) {
       note("begins or ends with a space", line, key);
+    }
+    if (TOTAL.matcher(key).matches()) {
+      note("looks like the label of a total", line, key);
     }
     if (value.length == 0) {
       note("has an empty value", line, key);

@@ -223,6 +223,32 @@ final class PriceListsTest {
   }
 
   @Test
+  void laterHeaderIsSkippedOnlyIfItHasTheSameColumns() throws IOException {
+    assertRead("item;price\ntea;2,70\nITEM;Price\nmilk;1,10", NAMES, "tea=2,70 milk=1,10");
+    assertRefused(
+        "item;price;stock\ntea;2,70;5\n\nitem;stock;price\nmilk;7;1,10",
+        NAMES,
+        "line 4: this header has other columns than that in line 1");
+  }
+
+  @Test
+  void rowWhoseCellsMayHaveMovedIsRefused() throws IOException {
+    assertRefused(
+        "item;name;price;stock\ntea;Tea;2,70;5\nmilk;1,10;7", NAMES, "line 3: the row has 3");
+    assertRefused("item;name;price\ntea;\";1,10\nmilk;\";3,00", NAMES, "line 2:", "ditto mark");
+    assertRefused("item,price\ntea;2,70", NAMES, "line 2: the comma", "separator");
+    assertRead("item,price,note\ntea,2.70\nmilk,1,\"a\nb\"", NAMES, "tea=2.70 milk=1");
+  }
+
+  @Test
+  void totalIsNamed() throws IOException {
+    byte[] file = "item;name;price\ntea;Tee;2,70\nTotal:;;2,70".getBytes(UTF_8);
+
+    assertThat(read(file, NAMES, UTF_8).warnings())
+        .containsExactly("line 3: the key 'Total:' looks like the label of a total");
+  }
+
+  @Test
   void faultWithNamesIsNamed() {
     assertRefused("List\nsku;cost\ntea;1", NAMES, "both 'item' and 'price'", "2 has 'sku', 'cost'");
     assertRefused("item,price,Price\ntea,1,2", NAMES, "columns 2 and 3 are both called 'price'");
