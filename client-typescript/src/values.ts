@@ -2,6 +2,7 @@ import { types } from "node:util";
 import type { Api } from "./api.js";
 import { copyOf, type Payload } from "./bytes.js";
 import { PeerError } from "./errors.js";
+import { warn } from "./log.js";
 import { type CallOptions, sleep } from "./signals.js";
 import { parseReceipt, parseTable, type TableJson, type ValueTable, type ValueEntry, type ValuesReceipt } from "./tables.js";
 import { badTopic, NAME, ORIGIN } from "./topic.js";
@@ -91,7 +92,10 @@ export class Values {
         ({ table, json: last } = parseTable(await this.#request("GET", query, { signal, waits: true }), last));
       } catch (failure) {
         if (failure instanceof PeerError && (failure.status === NOT_MODIFIED || failure.code === "TABLE_UNKNOWN")) {
-          last = failure.status === NOT_MODIFIED ? last : undefined;
+          if (last && failure.status !== NOT_MODIFIED) {
+            warn(`the node no longer has the table ${this.#topic}; waiting for it`);
+            last = undefined;
+          }
           failures = 0;
           await sleep(Math.max(0, start + MIN_WAIT_MILLIS - performance.now()), signal);
         } else {

@@ -10,7 +10,7 @@ from functools import partial
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
-from ._api import Api
+from ._api import Api, log
 from ._errors import PeerError, bad_response
 from ._options import ORIGIN, TOPIC_NAME, bad_topic
 from ._outgoing import Payload
@@ -81,7 +81,8 @@ class TableRoutes:
                 query = {**(seen.query if seen else {"after": "none"}), "wait": str(_WAIT_SECONDS)}
                 seen = await self._request(api, "GET", query, partial(_Seen.after, seen))
             except PeerError as error:
-                if error.code == "TABLE_UNKNOWN":
+                if error.code == "TABLE_UNKNOWN" and seen:
+                    log.warning("the node no longer has the table %s; waiting for it", self.topic)
                     seen = None
                 if error.status == _NOT_MODIFIED or error.code == "TABLE_UNKNOWN":
                     failures = 0

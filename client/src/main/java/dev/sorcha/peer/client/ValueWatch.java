@@ -74,6 +74,9 @@ final class ValueWatch implements Consumer {
         update = read(seen);
         failures = 0;
       } catch (PeerException.TableUnknown unknown) {
+        if (seen.isPresent()) {
+          LOG.log(Level.WARNING, "the node no longer has the table {0}; waiting for it", topic);
+        }
         seen = Optional.empty();
         failures = 0;
       } catch (PeerException refusal) {

@@ -24,7 +24,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +52,9 @@ final class MqttMirror {
   private static final int MAX_PACKET_BYTES = 2 << 20;
 
   private static final long IDLE_MILLIS = 1_000;
+
+  /** A node that is away delays the restoring of keys by this time. A guess. */
+  private static final long LOOKUP_MILLIS = 5_000;
 
   /**
    * How often it retries refused keys and reads all others back, which a broker may have let
@@ -71,12 +79,18 @@ final class MqttMirror {
   private final KeyWarning leftOut = new KeyWarning("left out {} keys of the table {}, such as {}");
   private final KeyWarning repeated =
       new KeyWarning("the broker differed from the table in {} keys of {}, such as {}");
-  private final RetainedKeys keys = new RetainedKeys(leftOut::add, repeated::add);
+  private final RetainedKeys keys = new RetainedKeys(leftOut::add, this::onDifference);
   private final Backoff brokerBackoff = new Backoff();
   private final Backoff nodeBackoff = new Backoff();
 
-  /** Whether the last table was complete. Only the watch uses it. */
+  /** Whether the last table was complete; empty without one. Under this object's lock. */
   private Optional<Boolean> wasComplete = Optional.empty();
+
+  /** The number of tables that the watch has handed over. */
+  private final AtomicLong tables = new AtomicLong();
+
+  /** Whether keys are due that the table has not changed. */
+  private boolean isRestoring;
 
   private long reviewed = System.nanoTime();
 
@@ -137,7 +151,8 @@ final class MqttMirror {
     backoff.sleep(millis);
   }
 
-  private void onTable(ValueTable table) {
+  private synchronized void onTable(ValueTable table) {
+    tables.incrementAndGet();
     var _ = nodeBackoff.reset();
     if (!wasComplete.equals(Optional.of(table.complete()))) {
       wasComplete = Optional.of(table.complete());
@@ -148,6 +163,40 @@ final class MqttMirror {
       }
     }
     keys.onTable(table.values(), table.complete());
+  }
+
+  private void onDifference(String key, String reason) {
+    isRestoring = true;
+    repeated.add(key, reason);
+  }
+
+  /** A watch only waits once its table is dropped, so the mirror asks before it restores keys. */
+  private void forgetTableIfDropped() throws InterruptedException {
+    long before = tables.get();
+    if (before > 0 && isUnknownAtNode()) {
+      synchronized (this) {
+        if (tables.get() == before && wasComplete.isPresent()) {
+          wasComplete = Optional.empty();
+          keys.onTable(Map.of(), false);
+          LOG.warn(
+              "the node no longer has the table {}, so the bridge leaves its retained messages"
+                  + " alone",
+              target.name());
+        }
+      }
+    }
+  }
+
+  private boolean isUnknownAtNode() throws InterruptedException {
+    var answer = values.get("any key").toCompletableFuture();
+    try {
+      return answer.get(LOOKUP_MILLIS, TimeUnit.MILLISECONDS).isEmpty();
+    } catch (ExecutionException | TimeoutException _) {
+      // The watch reports that the node is away.
+      return false;
+    } finally {
+      answer.cancel(true);
+    }
   }
 
   private void connectAndPublish() throws IOException, InterruptedException, ConfigException {
@@ -228,6 +277,7 @@ final class MqttMirror {
   private void publishWhileConnected(Mqtt5AsyncClient client, MqttPublisher publisher)
       throws IOException, InterruptedException {
     MqttReadBack readBack = new MqttReadBack(client, target.prefix(), keys);
+    isRestoring = true;
     while (!brokerBackoff.isStopped()) {
       if (!client.getState().isConnected()) {
         throw new IOException("lost the connection to " + broker);
@@ -235,6 +285,10 @@ final class MqttMirror {
       if (System.nanoTime() - reviewed >= REVIEWS.toNanos()) {
         reviewed = System.nanoTime();
         keys.review();
+      }
+      if (isRestoring) {
+        isRestoring = false;
+        forgetTableIfDropped();
       }
       List<Change> batch = keys.take(IDLE_MILLIS);
       if (!batch.isEmpty()) {

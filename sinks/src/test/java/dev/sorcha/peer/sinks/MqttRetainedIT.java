@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.client.Values;
 import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.sinks.StrictBroker.Publication;
+import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;
 import java.nio.file.Files;
@@ -254,6 +255,26 @@ final class MqttRetainedIT {
 
       awaitRetained(rig, "out/tea 250", "out/milk 120");
       bridge.awaitText("differed from the table", 1);
+    }
+  }
+
+  @Test
+  void keysOfADroppedTableAreNeitherRestoredNorCleared() throws Exception {
+    try (MosquittoRig rig = new MosquittoRig(root, network, "")) {
+      get(table("prices").replace(Map.of("tea", "250", "milk", "120")));
+      Program bridge = rig.bridge(mirror());
+      awaitRetained(rig, "out/tea 250", "out/milk 120");
+      TestNode node = network.node(0);
+      ApiClient api = ApiClient.ofNode(node.api().orElseThrow(), node.dataFolder());
+      assertThat(api.call("DELETE", "/values/prices", "").statusCode()).isEqualTo(200);
+
+      rig.broker.clear("out/tea");
+
+      await()
+          .atMost(TIMEOUT)
+          .failFast(() -> rig.broker.retained("out/#").contains("out/tea 250"))
+          .until(() -> bridge.count("leaves its retained messages alone") == 1);
+      awaitRetained(rig, "out/milk 120");
     }
   }
 
