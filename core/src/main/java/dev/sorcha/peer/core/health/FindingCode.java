@@ -742,8 +742,8 @@ public enum FindingCode {
       Duration.ZERO,
       "A table of values does not fit",
       "The node has met a limit for tables, so this one is incomplete or unknown here.",
-      "narrow Topics.Values, free room with 'sorcha-peer values drop', or have the origin shrink"
-          + " its tables; the next snapshot that fits completes the table",
+      "narrow Topics.Values, free room with 'sorcha-peer values drop TOPIC --origin MEMBER', or"
+          + " have the origin shrink its tables; the next snapshot that fits completes the table",
       List.of()),
   VALUES_INCOMPLETE(
       "values.incomplete",
