@@ -337,17 +337,17 @@ final class Tour implements AutoCloseable {
         200 DELETE /api/v1/values/prices
         """);
     Files.writeString(folder.resolve("prices.csv"), "tea,260\nmilk,110\n");
+    commands.call("0 values replace prices prices.csv --output json");
     commands.call(
         """
-        0 values replace prices prices.csv --output json
         0 values set prices tea 270 --output json
         0 values delete prices milk --output json
         0 values get prices tea --output json
         0 values list prices --output json
         0 values list --output json
         0 values watch prices --count 1 --output json
-        0 values drop prices --output json
         """);
+    commands.call("0 values drop prices --output json");
   }
 
   /** The member's calls of the founder cover what this node must refuse. */
