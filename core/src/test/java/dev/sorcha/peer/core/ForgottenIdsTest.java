@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A node that remembers 100 IDs offers only those that its peers can recognise. */
@@ -299,8 +300,10 @@ final class ForgottenIdsTest {
   }
 
   private List<Announcement> offeredTo(PeerId peer) {
-    node.sends(peer, new Frame.Recon.AskOrder(0, 0));
-    return sent(Frame.Recon.Order.class).getFirst().entries();
+    Stream<TxId> fetched =
+        Stream.of(tx("old"), tx("recent"), tx("first"), LATE).map(Transaction::id);
+    return node.offersInRound(
+        peer, Stream.concat(held.stream().map(Announcement::id), fetched).toList());
   }
 
   private List<Instant> memoryOnLinkUp() {

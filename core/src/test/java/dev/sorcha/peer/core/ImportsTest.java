@@ -54,15 +54,6 @@ final class ImportsTest {
     return Samples.reports(Report.Imported.class, written);
   }
 
-  /** The answer to a peer that reads the delivery log. */
-  private List<Announcement> listedFor(PeerId peer) {
-    node.sends(peer, new Frame.Recon.AskOrder(0, 0));
-    return node.framesTo(peer, node.written()).stream()
-        .filter(Frame.Recon.Order.class::isInstance)
-        .flatMap(order -> ((Frame.Recon.Order) order).entries().stream())
-        .toList();
-  }
-
   @Test
   void answerFollowsTheFsync() {
     node.written();
@@ -91,7 +82,7 @@ final class ImportsTest {
     node.happens(new Input.Kept(ONE.id()));
     assertThat(node.framesTo(neighbour, node.written()))
         .noneMatch(frame -> frame instanceof Frame.Announce || frame instanceof Frame.Push);
-    assertThat(listedFor(neighbour)).containsExactly(has(ONE));
+    assertThat(node.offersInRound(neighbour, List.of(ONE.id()))).containsExactly(has(ONE));
   }
 
   @Test
@@ -194,7 +185,7 @@ final class ImportsTest {
     imports(false, ONE);
     node.happens(new Input.Kept(ONE.id()));
     assertThat(told(node.written())).hasSize(1);
-    assertThat(listedFor(neighbour)).isEmpty();
+    assertThat(node.offersInRound(neighbour, List.of(ONE.id()))).isEmpty();
   }
 
   @Test
@@ -202,7 +193,7 @@ final class ImportsTest {
     PeerId neighbour = node.peerUp(1);
     imports(true, ONE);
     node.happens(new Input.Kept(ONE.id(), true, true, 2_000_000));
-    assertThat(listedFor(neighbour)).containsExactly(has(ONE));
+    assertThat(node.offersInRound(neighbour, List.of(ONE.id()))).containsExactly(has(ONE));
   }
 
   @Test
@@ -242,6 +233,6 @@ final class ImportsTest {
                 large.id(), large.size(), WRITER, Change.Purpose.COPY, Optional.empty()));
     node.happens(new Input.Kept(large.id()));
     assertThat(told(node.written())).hasSize(1);
-    assertThat(listedFor(neighbour)).containsExactly(has(large));
+    assertThat(node.offersInRound(neighbour, List.of(large.id()))).containsExactly(has(large));
   }
 }

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.events;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -514,7 +515,7 @@ final class LeafComparisonTest {
     link(
         number,
         behaviour,
-        new Frame.Hello(info(number), "test", false, true, true, true, true, false));
+        hello(info(number)));
   }
 
   private void link(int number, Behaviour behaviour, Frame.Hello hello) {
@@ -531,7 +532,7 @@ final class LeafComparisonTest {
   private void linkMember() {
     hub.happens(new Input.Vouched(MEMBER, Roles.DEFAULT, YEAR));
     hub.dialledBy(1);
-    hub.sends(MEMBER, new Frame.Hello(info(1), "test", false, true, true, false, false, false));
+    hub.sends(MEMBER, hello(info(1)));
   }
 
   /** Asks about a hole of each origin. Every leaf says that it has passed number 9. */

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.events;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -62,9 +63,7 @@ final class LeafNodeTest {
                 SampleStatements.admission(2, peer(2), peer(2), "second"),
                 SampleStatements.leaf(3, peer(500), LeafRights.parse("prices", "")))));
     for (int number = 1; number <= 2; number++) {
-      leaf.sends(
-          leaf.dialledUp(number),
-          new Frame.Hello(info(number), "test", false, true, true, true, true, false));
+      leaf.sends(leaf.dialledUp(number), hello(info(number)));
     }
 
     leaf.peerDown(peer(1));

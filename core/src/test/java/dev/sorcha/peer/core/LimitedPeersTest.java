@@ -2,6 +2,7 @@ package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.events;
 import static dev.sorcha.peer.core.Samples.has;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -145,8 +146,7 @@ final class LimitedPeersTest {
     reader.dialledBy(1);
     PeerInfo plain = info(1);
     var archive = plain.with(plain.capabilities().withArchive(true));
-    reader.sends(
-        peer(1), new Frame.Hello(archive, "test", false, true, false, false, false, false));
+    reader.sends(peer(1), hello(archive));
     reader.happens(new Input.BatchEnded());
     Announcement listed = new Announcement(body(1).id(), 1_000_000);
     var details =

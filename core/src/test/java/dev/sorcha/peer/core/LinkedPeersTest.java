@@ -4,6 +4,7 @@ import static dev.sorcha.peer.core.Samples.START;
 import static dev.sorcha.peer.core.Samples.address;
 import static dev.sorcha.peer.core.Samples.events;
 import static dev.sorcha.peer.core.Samples.has;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -106,7 +107,7 @@ final class LinkedPeersTest {
   @Test
   void refusesAnnouncementsOfReadOnlyPeer() {
     node.dialledBy(1);
-    node.sends(peer(1), new Frame.Hello(READ_ONLY, "test"));
+    node.sends(peer(1), hello(READ_ONLY));
     node.written();
     node.announces(peer(1), tx("t"));
     assertThat(node.framesTo(peer(1), node.written())).isEmpty();
@@ -418,7 +419,7 @@ final class LinkedPeersTest {
   void banForViolationsInHelloCoversTheNetwork() {
     for (int i = 0; i < 3; i++) {
       node.dialledBy(1);
-      node.sends(peer(1), new Frame.Hello(info(2), "test"));
+      node.sends(peer(1), hello(info(2)));
     }
     node.written();
     node.happens(new Input.BansAsked(new ReplyTo<>(1)));

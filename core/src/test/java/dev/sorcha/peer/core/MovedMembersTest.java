@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.address;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -9,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Failure;
-import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.boundary.StoredState;
@@ -36,7 +36,7 @@ final class MovedMembersTest {
     assertThat(dialsAfterAnswer(node, MOVED)).containsExactly(dialOfAnyMember());
 
     node.linkUp(2, Direction.OUTBOUND, Optional.of(KNOWN));
-    node.sends(MOVED, new Frame.Hello(info(MOVED, KNOWN.host(), KNOWN.port()), "test"));
+    node.sends(MOVED, hello(info(MOVED, KNOWN.host(), KNOWN.port())));
     assertThat(node.status().reachable()).isEqualTo(1);
   }
 

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.address;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -138,7 +139,7 @@ final class NamedAddressesTest {
   @Tag("system")
   void helloCausesNoDial(String host) {
     node.dialledBy(1);
-    node.sends(peer(1), new Frame.Hello(info(peer(1), host, 5001), "test"));
+    node.sends(peer(1), hello(info(peer(1), host, 5001)));
     node.peerDown(peer(1));
     assertThat(dialledForLong()).noneMatch(at -> at.host().equals(spelt(host)));
   }
@@ -164,7 +165,7 @@ final class NamedAddressesTest {
   @ValueSource(strings = {"44.1.2.3", "2a01:1:2::3"})
   void checksOtherPublicAddressNamedInHello(String host) {
     node.dialledBy(1);
-    node.sends(peer(1), new Frame.Hello(info(peer(1), host, 5001), "test"));
+    node.sends(peer(1), hello(info(peer(1), host, 5001)));
     assertThat(dialledForLong()).contains(new PeerAddress(host, 5001));
   }
 

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core;
 
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -31,7 +32,7 @@ final class NewSearchTest {
   void storeKeepsIdsAsSoonAsALogShowsAShortfall() {
     node.happens(new Input.Vouched(MEMBER, Roles.DEFAULT, YEAR));
     node.dialledBy(1);
-    node.sends(MEMBER, new Frame.Hello(info(1), "test", false, true, true, false, false, false));
+    node.sends(MEMBER, hello(info(1)));
     node.passes(Duration.ofSeconds(1));
     node.fired(new Timer.HistoryDue());
     answerAsAnEmptyStore();

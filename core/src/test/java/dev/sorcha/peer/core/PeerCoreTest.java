@@ -4,6 +4,7 @@ import static dev.sorcha.peer.core.Samples.START;
 import static dev.sorcha.peer.core.Samples.address;
 import static dev.sorcha.peer.core.Samples.events;
 import static dev.sorcha.peer.core.Samples.has;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
@@ -313,7 +314,7 @@ final class PeerCoreTest {
   void helloWithForeignIdIsViolation() {
     LinkId link = node.dialledBy(1);
     node.written();
-    node.sends(peer(1), new Frame.Hello(info(2), "test"));
+    node.sends(peer(1), hello(info(2)));
     List<Effect> written = node.written();
     assertThat(events(NodeEvent.Offended.class, written))
         .extracting(NodeEvent.Offended::offence)

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.START;
 import static dev.sorcha.peer.core.Samples.address;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.infoNear;
 import static dev.sorcha.peer.core.Samples.only;
@@ -103,7 +104,7 @@ final class RandomWorld {
       case 4 -> anyLink().ifPresent(this::goesDown);
       case 5, 6, 7 -> dialEnds();
       case 8, 9, 10, 11 -> callEnds();
-      case 12, 13 -> frame(hello());
+      case 12, 13 -> frame(hello(info(1)));
       case 14 -> frame(new Frame.Peers(list(), random.nextInt(200)));
       case 15 -> frame(small());
       case 16 -> received(new Request.Register(claim(anyPeer())));
@@ -142,9 +143,6 @@ final class RandomWorld {
     return list;
   }
 
-  private Frame hello() {
-    return new Frame.Hello(info(1), "test");
-  }
 
   private Frame small() {
     return switch (random.nextInt(4)) {
@@ -200,7 +198,7 @@ final class RandomWorld {
     links.put(link, peer(number));
     happens(new Input.LinkUp(link, peer(number), address(number).host(), direction, dialled));
     if (random.nextInt(3) > 0) {
-      happens(new Input.FrameArrived(link, new Frame.Hello(claim(number), "test"), true));
+      happens(new Input.FrameArrived(link, hello(claim(number)), true));
     }
   }
 

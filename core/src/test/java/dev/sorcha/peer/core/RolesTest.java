@@ -8,6 +8,7 @@ import static dev.sorcha.peer.core.Samples.peer;
 import static dev.sorcha.peer.core.Samples.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -30,6 +31,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,7 +53,7 @@ final class RolesTest {
     PUSH,
     BODY,
     FOUND,
-    ORDER,
+    PAGE,
     NOTIFY
   }
 
@@ -68,13 +70,13 @@ final class RolesTest {
       case PUSH -> node.sends(from, new Frame.Push(pushed, false));
       case BODY -> node.serves(from, t);
       case FOUND -> {
+        node.listsLog(from, List.of());
+        node.written();
         node.sends(from, new Frame.Recon.Open(9, 0, 1, 2, 8, 1, new Symbol(3, 4)));
         node.sends(from, new Frame.Recon.Found(9, List.of(has(t)), List.of(), true, true));
       }
-      case ORDER -> {
-        node.sends(from, new Frame.Recon.Open(9, 0, 1, 2, 8, 30_000, new Symbol(3, 4)));
-        node.happens(new Input.BatchEnded());
-        node.sends(from, new Frame.Recon.Order(5, List.of(has(t)), 1, 1));
+      case PAGE -> {
+        node.listsLog(from, List.of(has(t)));
         node.happens(new Input.MissingFound(from, new LookupFor.Page(1), List.of(t.id())));
       }
       case NOTIFY -> node.calls(1, new Request.Notify(has(t)));
@@ -90,7 +92,8 @@ final class RolesTest {
     List<Effect> written = node.written();
     return node.status().pulling() > 0
         || !events(NodeEvent.Learned.class, written).isEmpty()
-        || node.framesTo(from, written).stream().anyMatch(Frame.Get.class::isInstance);
+        || node.framesTo(from, written).stream()
+            .anyMatch(it -> it instanceof Frame.Get || it instanceof Frame.History.Get);
   }
 
   @ParameterizedTest
@@ -122,12 +125,12 @@ final class RolesTest {
     List<Effect> written = node.written();
     assertThat(events(NodeEvent.Learned.class, written)).as("it receives everything").hasSize(1);
     node.happens(new Input.Kept(t.id()));
-    node.peerUp(3);
-    node.sends(peer(3), new Frame.Recon.Open(9, 0, 1, 2, 8, 0, new Symbol(0, 0)));
-    node.sends(peer(3), new Frame.Recon.AskOrder(0, 0));
+    node.fired(new Timer.HelloExpired(node.dialledBy(4)));
     written.addAll(node.written());
-    return only(Effect.Send.class, written).stream()
-        .map(Effect.Send::frame)
+    List<Announcement> inRound = node.offersInRound(node.peerUp(3), List.of(t.id()));
+    return Stream.concat(
+            only(Effect.Send.class, written).stream().map(Effect.Send::frame),
+            Stream.of(new Frame.Recon.Found(9, inRound, List.of(), true, true)))
         .filter(RolesTest::offersSomething)
         .toList();
   }
@@ -135,7 +138,7 @@ final class RolesTest {
   private static boolean offersSomething(Frame frame) {
     return frame instanceof Frame.Announce
         || frame instanceof Frame.Push
-        || (frame instanceof Frame.Recon.Order order && !order.entries().isEmpty());
+        || (frame instanceof Frame.Recon.Found found && !found.entries().isEmpty());
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Response;
@@ -84,6 +85,11 @@ public final class Samples {
   /** The peer with this number, at its own address. */
   public static PeerInfo info(int number) {
     return info(peer(number), address(number).host(), address(number).port());
+  }
+
+  /** The hello of a peer that has other links and no priority topics. */
+  public static Frame.Hello hello(PeerInfo self) {
+    return new Frame.Hello(self, "test", false, true, true, true, true, false);
   }
 
   /** Effects without a router, for state machines that send nothing to peers. */

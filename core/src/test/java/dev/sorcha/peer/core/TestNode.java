@@ -2,10 +2,12 @@ package dev.sorcha.peer.core;
 
 import static dev.sorcha.peer.core.Samples.START;
 import static dev.sorcha.peer.core.Samples.has;
+import static dev.sorcha.peer.core.Samples.hello;
 import static dev.sorcha.peer.core.Samples.info;
 import static dev.sorcha.peer.core.Samples.only;
 import static dev.sorcha.peer.core.Samples.peer;
 
+import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Caller;
 import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effect;
@@ -14,11 +16,13 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.boundary.Symbol;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
@@ -29,6 +33,7 @@ import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.core.reconcile.sketch.ShortIds;
 import dev.sorcha.peer.core.topics.Envelopes;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,7 +144,7 @@ final class TestNode {
 
   /** The peer sends a hello on its newest stream. */
   void saysHello(int number) {
-    sends(peer(number), new Frame.Hello(info(number), "test"));
+    sends(peer(number), hello(info(number)));
   }
 
   /** The peer with this number dials and sends a hello. */
@@ -195,6 +200,31 @@ final class TestNode {
 
   void serves(PeerId peer, Transaction transaction) {
     sends(peer, new Frame.Body(transaction.id(), transaction));
+  }
+
+  /** The peer answers the request for its log with the last page. */
+  void listsLog(PeerId peer, List<Announcement> recent) {
+    var details =
+        new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
+    int end = recent.size();
+    sends(peer, new Frame.History.Page(0, List.of(), recent, end, end, Optional.of(details)));
+  }
+
+  /** Which of these transactions a round of reconciliation names to a peer that has none. */
+  List<Announcement> offersInRound(PeerId peer, List<TxId> wanted) {
+    written();
+    listsLog(peer, List.of());
+    written();
+    sends(peer, new Frame.Recon.Open(9, 0, 1, 2, Frame.Recon.WHOLE, 0, new Symbol(0, 0)));
+    if (framesTo(peer, written()).stream().noneMatch(Frame.Recon.Symbols.class::isInstance)) {
+      throw new AssertionError("the node takes no part in the round");
+    }
+    List<Long> names = wanted.stream().map(new ShortIds(1, 2)::of).toList();
+    sends(peer, new Frame.Recon.Found(9, List.of(), names, true, true));
+    return framesTo(peer, written()).stream()
+        .filter(Frame.Recon.Found.class::isInstance)
+        .flatMap(found -> ((Frame.Recon.Found) found).entries().stream())
+        .toList();
   }
 
   // Unary calls.

@@ -13,6 +13,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.StoredState;
+import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -42,10 +43,9 @@ final class VerdictsTest {
     return node;
   }
 
-  /** Links a second peer, and returns the frames that it receives. */
+  /** Links a second peer, which reads no log, and returns the frames that it receives. */
   private static List<Frame> comesUp(TestNode node) {
-    node.dialledBy(2);
-    node.saysHello(2);
+    node.fired(new Timer.HelloExpired(node.dialledBy(2)));
     return node.framesTo(B, node.written());
   }
 
@@ -65,7 +65,7 @@ final class VerdictsTest {
   }
 
   private static boolean serves(TestNode node, PeerId peer, Transaction body) {
-    node.sends(peer, new Frame.Get(List.of(body.id())));
+    node.sendsAsLegacy(peer, new Frame.Get(List.of(body.id())));
     return node.framesTo(peer, node.written()).stream().anyMatch(Frame.Body.class::isInstance);
   }
 
@@ -152,7 +152,9 @@ final class VerdictsTest {
             List.of(),
             List.of(t.id()));
     for (boolean obeys : new boolean[] {true, false}) {
-      assertThat(tells(comesUp(node(obeys, stored)), t)).isEqualTo(!obeys);
+      TestNode node = node(obeys, stored);
+      assertThat(tells(comesUp(node), t)).isEqualTo(!obeys);
+      assertThat(node.offersInRound(node.peerUp(3), List.of(t.id()))).hasSize(obeys ? 0 : 1);
     }
   }
 }
