@@ -389,19 +389,6 @@ final class LeafComparisonTest {
     assertThat(sent(SHOP, Frame.Get.class)).isEmpty();
   }
 
-  @Test
-  void leafOfAnEarlierVersionIsNotComparedAndItsAnswerCountsAtOnce() {
-    link(
-        2,
-        _ -> Optional.empty(),
-        new Frame.Hello(info(2), "0.3.0", false, true, true, false, false, false));
-
-    pass(10);
-
-    assertThat(inquire(SHOP)).containsExactly(9L);
-    assertThat(sent(SHOP, Frame.History.Compare.class)).isEmpty();
-  }
-
   @ParameterizedTest
   @CsvSource({
     "1, prices, true, true",
@@ -512,20 +499,13 @@ final class LeafComparisonTest {
   }
 
   private void link(int number, Behaviour behaviour) {
-    link(
-        number,
-        behaviour,
-        hello(info(number)));
-  }
-
-  private void link(int number, Behaviour behaviour, Frame.Hello hello) {
     PeerId leaf = peer(number);
     hub.happens(
         new Input.StatementsKnown(
             List.of(SampleStatements.leaf(number, leaf, LeafRights.parse("prices", "sales")))));
     hub.happens(new Input.Vouched(leaf, Roles.LEAF, YEAR, true));
     hub.dialledBy(number);
-    hub.sends(leaf, hello);
+    hub.sends(leaf, hello(info(number)));
     leaves.put(leaf, behaviour);
   }
 

@@ -44,7 +44,7 @@ final class LeafHintsTest {
             List.of(SampleStatements.leaf(2, SHIP, LeafRights.parse("", "alarms")))));
     hub.happens(new Input.Vouched(SHIP, Roles.LEAF, Duration.ofDays(1), true));
     hub.dialledBy(2);
-    hub.sends(SHIP, new Frame.Hello(info(2), "test", false, true, true, true, true, true));
+    hub.sends(SHIP, new Frame.Hello(info(2), "test", Frame.Hello.PROTOCOL, false, true));
     hub.written();
   }
 

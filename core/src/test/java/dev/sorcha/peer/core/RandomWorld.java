@@ -143,7 +143,6 @@ final class RandomWorld {
     return list;
   }
 
-
   private Frame small() {
     return switch (random.nextInt(4)) {
       case 0 -> new Frame.AskReach(peer(anyPeer()));
@@ -162,28 +161,7 @@ final class RandomWorld {
         .ifPresent(link -> {
           PeerId from = Optional.ofNullable(links.get(link)).orElseThrow();
           int number = Integer.parseInt(from.hex().substring(56), 16);
-          Frame sent =
-              frame
-                      instanceof
-                      Frame.Hello(
-                          _,
-                          var agent,
-                          var alone,
-                          var servesLog,
-                          var answersStreams,
-                          var waits,
-                          var compares,
-                          _)
-                  ? new Frame.Hello(
-                      claim(number),
-                      agent,
-                      alone,
-                      servesLog,
-                      answersStreams,
-                      waits,
-                      compares,
-                      false)
-                  : frame;
+          Frame sent = frame instanceof Frame.Hello ? hello(claim(number)) : frame;
           happens(new Input.FrameArrived(link, sent, true));
         });
   }

@@ -89,7 +89,7 @@ public final class Samples {
 
   /** The hello of a peer that has other links and no priority topics. */
   public static Frame.Hello hello(PeerInfo self) {
-    return new Frame.Hello(self, "test", false, true, true, true, true, false);
+    return new Frame.Hello(self, "test");
   }
 
   /** Effects without a router, for state machines that send nothing to peers. */

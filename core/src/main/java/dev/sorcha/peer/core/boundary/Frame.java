@@ -55,28 +55,27 @@ public sealed interface Frame {
    *
    * @param self the sender's claim about its address; its ID must match the connection
    * @param agent product and version, for people; at most 64 characters
+   * @param protocol the version of the link protocol that the sender speaks
    * @param alone whether the sender has no other link: a full node makes room for it if possible
-   * @param servesLog whether the sender serves its log from a cursor, as version 0.1.0 does not
-   * @param answersStreams whether the sender answers {@link History.AskStreams}
-   * @param waitsForBacklog whether the sender understands {@link DeclineReason#BEHIND} and {@link
-   *     Condition}
-   * @param comparesStreams whether the sender understands {@link History.Compare} and its answer
    * @param sendsHints whether the sender has priority topics, and answers {@link History.AskHints}
    */
-  record Hello(
-      PeerInfo self,
-      String agent,
-      boolean alone,
-      boolean servesLog,
-      boolean answersStreams,
-      boolean waitsForBacklog,
-      boolean comparesStreams,
-      boolean sendsHints)
+  record Hello(PeerInfo self, String agent, int protocol, boolean alone, boolean sendsHints)
       implements Frame {
 
-    /** A hello from a node of version 0.1.0 that has other links. */
+    /** The version that this node speaks. */
+    public static final int PROTOCOL = 2;
+
+    /** The oldest version that this node links to, which is that of release 0.5.0. */
+    public static final int OLDEST_PROTOCOL = 1;
+
+    /** A hello of this version from a node that has other links and no priority topics. */
     public Hello(PeerInfo self, String agent) {
-      this(self, agent, false, false, false, false, false, false);
+      this(self, agent, PROTOCOL, false, false);
+    }
+
+    /** A newer peer is never refused: it decides whether it still speaks this version. */
+    public boolean isTooOld() {
+      return protocol < OLDEST_PROTOCOL;
     }
   }
 

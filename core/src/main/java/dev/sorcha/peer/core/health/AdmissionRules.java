@@ -6,12 +6,15 @@ import dev.sorcha.peer.core.boundary.Removal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** Findings about peers that do not admit this node. */
+/** Findings about peers that do not admit this node, or that are too old for it. */
 final class AdmissionRules {
 
   private static final String JOIN =
       "ask for an invitation, stop this node, and run 'sorcha-peer network join' with it";
+
+  private static final int MAX_NAMED = 3;
 
   private AdmissionRules() {}
 
@@ -45,7 +48,21 @@ final class AdmissionRules {
                         .formatted(facts.names().label(refusal.peer()))
                     : remedy(refusal, facts)))
         .ifPresent(found::add);
+    if (!seen.tooOld().isEmpty()) {
+      found.add(tooOld(seen.tooOld(), facts));
+    }
     return found;
+  }
+
+  private static Finding tooOld(List<Facts.OldPeer> peers, Facts facts) {
+    String named =
+        peers.reversed().stream()
+            .limit(MAX_NAMED)
+            .map(it -> facts.names().label(it.id()) + " runs " + Text.plain(it.agent()))
+            .collect(Collectors.joining(", "));
+    return new Finding(
+        FindingCode.PEER_TOO_OLD,
+        "this node refused " + Text.count(peers.size(), "peer") + " in the last 15 min: " + named);
   }
 
   /** Earlier versions refuse every leaf's certificate, which matters only while it has no hub. */

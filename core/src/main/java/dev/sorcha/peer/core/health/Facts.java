@@ -316,6 +316,8 @@ public record Facts(
    * @param passedOver ignored announcements and protocol violations in the last minute
    * @param oversized the newest announcement above this node's size limit
    * @param proxyProblem how this node's proxy has failed since the last successful dial, or empty
+   * @param tooOld the peers whose links this node has refused for their version in the last 15
+   *     minutes, the latest last
    */
   public record Sightings(
       String ownAgent,
@@ -333,12 +335,17 @@ public record Facts(
       Optional<NodeEvent.Excluded> refusal,
       int passedOver,
       Optional<Oversized> oversized,
-      String proxyProblem) {
+      String proxyProblem,
+      List<OldPeer> tooOld) {
 
     public Sightings {
       agents = new TreeMap<>(agents);
+      tooOld = List.copyOf(tooOld);
     }
   }
+
+  /** A peer whose version is too old, with its agent, which is untrusted text. */
+  public record OldPeer(PeerId id, String agent, Instant refusedAt) {}
 
   /** An announcement above the size limit, and when it arrived. */
   public record Oversized(Instant at, NodeEvent.TransactionTooLarge event) {}

@@ -188,6 +188,14 @@ public enum FindingCode {
       "give this node a certificate that its peers accept, by an invitation or in"
           + " Security.CertificatePath; 'sorcha-peer network' shows the present one",
       List.of("network.removed", "clock.wrong")),
+  PEER_TOO_OLD(
+      "peer.too-old",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Peers are too old to link",
+      "This node refuses links with versions before 0.5.0, so it cannot catch up with those peers.",
+      "upgrade those peers to version 0.5.0 or later; their data folders stay valid",
+      List.of()),
   AUTHORITY_UNREACHABLE(
       "network.authority-unreachable",
       Severity.WARNING,
@@ -416,7 +424,7 @@ public enum FindingCode {
       Severity.INFO,
       Duration.ofMinutes(1),
       "Peers run other versions",
-      "All versions understand each other. A new feature is not used with an older peer.",
+      "Linked peers understand each other. A new feature is not used with an older peer.",
       "finish the upgrade when it is convenient",
       List.of()),
   ADDR_UNREACHABLE(

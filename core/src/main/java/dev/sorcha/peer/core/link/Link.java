@@ -36,17 +36,8 @@ final class Link {
   /** Whether the peer had no other link when this one opened. */
   boolean alone;
 
-  /** Whether the peer serves its log from a cursor, by its hello. */
-  boolean servesLog;
-
-  /** Whether the peer answers questions about streams of messages, by its hello. */
-  boolean answersStreams;
-
-  /** Whether the peer lets its submissions wait while this node catches up, by its hello. */
-  boolean waitsForBacklog;
-
-  /** Whether the peer takes part in comparing a leaf's streams, by its hello. */
-  boolean comparesStreams;
+  /** Whether the peer's version is too old, so that its frames are ignored. */
+  boolean isRefused;
 
   boolean sendsHints;
 

@@ -92,7 +92,7 @@ public final class Streams {
     out.sendOn(
         link.id,
         Dialect.OURS,
-        new Frame.Hello(selfInfo, config.agent(), alone, true, true, true, true, offersHints));
+        new Frame.Hello(selfInfo, config.agent(), Frame.Hello.PROTOCOL, alone, offersHints));
     out.schedule(config.helloTimeout(), new Timer.HelloExpired(link.id));
   }
 
@@ -277,7 +277,7 @@ public final class Streams {
       out.sendOn(
           id,
           Dialect.OURS,
-          new Frame.Hello(selfInfo, config.agent(), false, true, true, true, true, offersHints));
+          new Frame.Hello(selfInfo, config.agent(), Frame.Hello.PROTOCOL, false, offersHints));
     }
   }
 
@@ -337,6 +337,20 @@ public final class Streams {
     }
   }
 
+  /** Closes a link whose hello is too old. The goodbye makes the peer pause before it redials. */
+  public void refuse(LinkId id, Effects out) {
+    Link link = links.get(id);
+    if (link != null) {
+      link.isRefused = true;
+      close(id, CloseReason.PROTOCOL, out);
+    }
+  }
+
+  public boolean isRefused(LinkId id) {
+    Link link = links.get(id);
+    return link != null && link.isRefused;
+  }
+
   /** Closes all links to a peer. Returns whether there was a primary one. */
   boolean cutOff(PeerId peer, CloseReason reason, Effects out) {
     List.copyOf(links.values()).stream()
@@ -356,6 +370,7 @@ public final class Streams {
     link.closing = true;
     // A ban closes a link before the peer's hello. Without the reason, it would blame the line.
     if (link.dialect == Dialect.OURS
+        || link.isRefused
         || (link.dialect == Dialect.UNKNOWN && reason == CloseReason.BANNED)) {
       out.sendOn(link.id, Dialect.OURS, new Frame.Goodbye(reason));
     }
@@ -430,34 +445,9 @@ public final class Streams {
     return link != null && link.dialect == Dialect.OURS;
   }
 
-  /** Notes what a hello says that its sender can do. */
-  public void setAbilities(LinkId id, boolean servesLog, Frame.Hello hello) {
-    Link link = links.get(id);
-    if (link != null) {
-      link.servesLog = servesLog;
-      link.answersStreams = hello.answersStreams();
-      link.waitsForBacklog = hello.waitsForBacklog();
-      link.comparesStreams = hello.comparesStreams();
-      link.sendsHints = hello.sendsHints();
-    }
-  }
-
-  /** Whether the peer of a primary link answers questions about streams of messages. */
-  public boolean answersStreams(PeerId peer) {
-    Link link = primary.get(peer);
-    return link != null && link.answersStreams;
-  }
-
-  /** Whether the peer of a primary link lets its submissions wait while this node catches up. */
-  public boolean waitsForBacklog(PeerId peer) {
-    Link link = primary.get(peer);
-    return link != null && link.waitsForBacklog;
-  }
-
-  /** Whether the peer of a primary link takes part in comparing a leaf's streams. */
-  public boolean comparesStreams(PeerId peer) {
-    Link link = primary.get(peer);
-    return link != null && link.comparesStreams;
+  /** Notes whether a hello says that its sender sends hints. */
+  public void setSendsHints(LinkId id, boolean sendsHints) {
+    find(id).ifPresent(link -> link.sendsHints = sendsHints);
   }
 
   /** Sets whether this node's hellos say that it sends hints. */
@@ -473,14 +463,14 @@ public final class Streams {
 
   /**
    * Sends this node's condition wherever it is news. Only a leaf gets a first report that all is
-   * well, by which it tells this node from an earlier release.
+   * well, because it ranks a hub without a report as cut off.
    */
   public void report(NodeCondition own, Effects out) {
     for (Link link : ours()) {
       boolean isToLeaf = isToLeaf(link);
       NodeCondition told = isToLeaf ? own : own.storageOnly();
       boolean isKnown = link.conditionSaid.map(told::equals).orElse(!isToLeaf && told.isCurrent());
-      if (link.waitsForBacklog && !isKnown) {
+      if (!isKnown) {
         link.conditionSaid = Optional.of(told);
         out.sendOn(link.id, Dialect.OURS, new Frame.Condition(told));
       }
@@ -502,16 +492,10 @@ public final class Streams {
     }
   }
 
-  /** What a peer has last reported on its primary link. Earlier releases report nothing. */
+  /** What a peer has last reported on its primary link. */
   public Optional<NodeCondition> conditionOf(PeerId peer) {
     Link link = primary.get(peer);
     return link == null ? Optional.empty() : link.conditionHeard;
-  }
-
-  /** Whether the peer of a primary link serves its log from a cursor. */
-  public boolean servesLog(PeerId peer) {
-    Link link = primary.get(peer);
-    return link != null && link.servesLog;
   }
 
   /** Whether a peer has a primary link. */

@@ -142,7 +142,6 @@ public final class Inquiries {
   private final HistoryConfig config;
   private final LogReader reader;
   private final LineActivity line;
-  private final Predicate<PeerId> answersStreams;
   private final Function<PeerId, Optional<PeerId>> linkedLeaves;
   private final LinkedHashMap<PeerId, OpenQuestion> open = new LinkedHashMap<>();
   private Optional<Inquiry> current = Optional.empty();
@@ -154,25 +153,22 @@ public final class Inquiries {
   private long number;
 
   /**
-   * @param answersStreams whether a peer's hello says that it understands the question
    * @param linkedLeaves finds the linked leaf whose messages have an origin
    */
   public Inquiries(
       HistoryConfig config,
       LogReader reader,
       LineActivity line,
-      Predicate<PeerId> answersStreams,
       Function<PeerId, Optional<PeerId>> linkedLeaves) {
     this.config = config;
     this.reader = reader;
     this.line = line;
-    this.answersStreams = answersStreams;
     this.linkedLeaves = linkedLeaves;
   }
 
   /** The neighbours that an inquiry would ask. */
   public List<PeerId> answering() {
-    return reader.memberLogs().stream().filter(answersStreams).toList();
+    return reader.memberLogs();
   }
 
   /**

@@ -516,6 +516,13 @@ final class FindingsTest {
               world ->
                   world.otherNetwork = Samples.peer(1) + ": one end belongs to network 'acme'"),
           on(
+              FindingCode.PEER_TOO_OLD,
+              " runs sorcha-peer/0.4.0",
+              world ->
+                  world.tooOld =
+                      List.of(
+                          new Facts.OldPeer(Samples.peer(1), "sorcha-peer/0.4.0", Samples.START))),
+          on(
               FindingCode.NETWORK_REFUSED,
               "the certificate ended",
               world -> isRefused(world, Exclusion.EXPIRED, "the certificate ended yesterday")),

@@ -100,6 +100,7 @@ final class World {
   Instant certificateFrom = Instant.EPOCH;
   Optional<Duration> clockLead = Optional.empty();
   List<NodeEvent.Excluded> refusedForDates = List.of();
+  List<Facts.OldPeer> tooOld = List.of();
   Optional<Duration> clockOffset = Optional.of(Duration.ofMillis(3));
   Optional<Facts.AddressChange> addressChange = Optional.empty();
   int refusedKeys;
@@ -357,7 +358,8 @@ final class World {
             refusal,
             passedOver,
             oversized,
-            proxyProblem),
+            proxyProblem,
+            tooOld),
         gaps,
         membership,
         PeerNames.of(membership.map(MembershipFacts::names).orElse(Map.of()), Map.of()),

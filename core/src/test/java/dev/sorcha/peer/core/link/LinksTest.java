@@ -77,7 +77,7 @@ final class LinksTest {
             new Effect.Send(
                 link,
                 Dialect.OURS,
-                new Frame.Hello(info(500), "sorcha-peer", true, true, true, true, true, false)),
+                new Frame.Hello(info(500), "sorcha-peer", Frame.Hello.PROTOCOL, true, false)),
             new Effect.Schedule(LinkConfig.DEFAULT.helloTimeout(), new Timer.HelloExpired(link)));
     assertThat(links.route(A)).isEqualTo(new Router.Route.None());
     assertThat(links.onHello(link, false, out)).isEqualTo(LinkOutcome.UP);

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InquiriesTest {
   private static final PeerId HUB = peer(1);
   private static final PeerId OTHER = peer(2);
-  private static final PeerId RELEASE = peer(3);
   private static final PeerId STRANGER = peer(4);
   private static final PeerId LEAF = peer(5);
   private static final Transaction BODY = tx("missed");
@@ -61,7 +60,6 @@ final class InquiriesTest {
           HistoryConfig.DEFAULT,
           reader,
           (_, _) -> isSending,
-          it -> !it.equals(RELEASE),
           origin -> Optional.of(origin).filter(LEAF::equals));
   private final Effects out = new Effects(it -> new Router.Route.Stream(linkTo(it), Dialect.OURS));
   private Instant now = START;
@@ -74,12 +72,12 @@ final class InquiriesTest {
 
   @Test
   void answerCountsWhenEveryMembersLogIsReadAndStored() {
-    link(HUB, RELEASE, STRANGER);
+    link(HUB, OTHER, STRANGER);
     inquire(false);
     answer(HUB, 7);
     page(HUB);
-    page(RELEASE, has(BODY));
-    reader.onBodies(RELEASE, List.of(BODY), now, out);
+    page(OTHER, has(BODY));
+    reader.onBodies(OTHER, List.of(BODY), now, out);
     endBatch();
     assertThat(results()).isEmpty();
 
@@ -87,7 +85,6 @@ final class InquiriesTest {
     endBatch();
 
     assertResult(7);
-    assertThat(sent(RELEASE, Frame.History.AskStreams.class)).isEmpty();
     assertThat(sent(STRANGER, Frame.History.AskStreams.class)).isEmpty();
   }
 
@@ -421,6 +418,6 @@ final class InquiriesTest {
   }
 
   private static LinkId linkTo(PeerId peer) {
-    return new LinkId(List.of(HUB, OTHER, RELEASE, STRANGER, LEAF).indexOf(peer) + 1L);
+    return new LinkId(List.of(HUB, OTHER, STRANGER, LEAF).indexOf(peer) + 1L);
   }
 }

@@ -99,14 +99,8 @@ public final class PeerObservations {
 
   /** Observes a step of the core, on the loop's thread. */
   public void stepped(Input input, List<Effect> effects) {
-    if (input
-        instanceof
-        Input.FrameArrived(
-            var link,
-            Frame.Hello(var self, var agent, _, _, _, _, _, _),
-            var ours)) {
-      onHello(link, agent);
-      acceptedBy(self.id());
+    if (input instanceof Input.FrameArrived(var link, Frame.Hello hello, _)) {
+      onHello(link, hello);
     } else if (input instanceof Input.LinkDown(var link, var reason)) {
       onLinkDown(link);
     } else if (input instanceof Input.LinkUp up) {
@@ -130,9 +124,16 @@ public final class PeerObservations {
     }
   }
 
-  private synchronized void onHello(LinkId link, String agent) {
+  private synchronized void onHello(LinkId link, Frame.Hello hello) {
+    PeerId peer = hello.self().id();
+    membership.onAccepted(peer);
+    if (hello.isTooOld()) {
+      membership.onTooOld(new Facts.OldPeer(peer, hello.agent(), clock.instant()));
+      return;
+    }
+    membership.onVersionAccepted(peer);
     if (agents.size() < MAX_AGENTS) {
-      agents.put(link, agent);
+      agents.put(link, hello.agent());
     }
   }
 
@@ -302,6 +303,7 @@ public final class PeerObservations {
         members.refusal(),
         recent,
         oversized,
-        proxyFailures.isEmpty() ? "" : proxyFailures.lastEntry().getValue().detail());
+        proxyFailures.isEmpty() ? "" : proxyFailures.lastEntry().getValue().detail(),
+        membership.tooOld(clock.instant()));
   }
 }

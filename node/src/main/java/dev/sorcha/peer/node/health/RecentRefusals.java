@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.health;
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
+import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Remembers why peers and this node refused each other's certificates and networks. Not
+ * Remembers why peers and this node refused each other's certificates, networks and versions. Not
  * thread-safe.
  */
 final class RecentRefusals {
@@ -23,6 +24,7 @@ final class RecentRefusals {
   private static final int MAX_PEERS = 200;
 
   private final LinkedHashMap<PeerId, Refusal> refusals = new LinkedHashMap<>();
+  private final LinkedHashMap<PeerId, Facts.OldPeer> tooOld = new LinkedHashMap<>();
   private Optional<Removal> removed = Optional.empty();
 
   private record Refusal(Instant at, NodeEvent.Excluded event) {
@@ -60,6 +62,22 @@ final class RecentRefusals {
   /** A peer has greeted or answered this node, so it no longer refuses it. */
   void onAccepted(PeerId peer) {
     refusals.remove(peer);
+  }
+
+  void onTooOld(Facts.OldPeer peer) {
+    tooOld.putLast(peer.id(), peer);
+    if (tooOld.size() > MAX_PEERS) {
+      tooOld.pollFirstEntry();
+    }
+  }
+
+  void onVersionAccepted(PeerId peer) {
+    tooOld.remove(peer);
+  }
+
+  List<Facts.OldPeer> tooOld(Instant now) {
+    tooOld.values().removeIf(peer -> peer.refusedAt().plus(RETENTION).isBefore(now));
+    return List.copyOf(tooOld.values());
   }
 
   /** The authority removed this node. */

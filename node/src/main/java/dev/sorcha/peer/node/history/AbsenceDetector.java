@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * as this node does.
  *
  * <p>The core finds missed transactions in the logs of its neighbours. This is the fallback while
- * no peer serves its log: they run version 0.1.0, or have no link.
+ * no peer serves its log: they speak only the original services, or have no link.
  *
  * <p>Any absence counts if the peer that ends it announces by single calls. It announces only a
  * limited number, and none from before its own start. If another peer ends the absence, it counts
@@ -115,7 +115,7 @@ public final class AbsenceDetector implements InputObserver {
     }
     if (input instanceof Input.FrameArrived(_, Frame.Hello hello, _)
         && !leaves.contains(hello.self().id())
-        && hello.servesLog()
+        && !hello.isTooOld()
         && hello.self().capabilities().distribution()) {
       withLog.add(hello.self().id());
       suppliers.remove(hello.self().id());

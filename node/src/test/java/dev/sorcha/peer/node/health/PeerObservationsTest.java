@@ -67,6 +67,22 @@ final class PeerObservationsTest {
   }
 
   @Test
+  void reportsAPeerThatIsTooOldUntilItIsUpgradedOrLongGone() {
+    var old = new Frame.Hello(INFO, "sorcha-peer/0.4.0", 0, false, false);
+    sightings.stepped(new Input.FrameArrived(new LinkId(1), old, true), List.of());
+    assertThat(facts().tooOld()).containsExactly(new Facts.OldPeer(INFO.id(), old.agent(), now));
+    assertThat(facts().agents()).isEmpty();
+
+    sightings.stepped(
+        new Input.FrameArrived(new LinkId(2), new Frame.Hello(INFO, "agent"), true), List.of());
+    assertThat(facts().tooOld()).isEmpty();
+
+    sightings.stepped(new Input.FrameArrived(new LinkId(3), old, true), List.of());
+    now = now.plusSeconds(16 * 60);
+    assertThat(facts().tooOld()).isEmpty();
+  }
+
+  @Test
   void greetingOfAPeerEndsTheReportOfItsRefusal() {
     happened(new NodeEvent.Excluded(PEER, true, Exclusion.EXPIRED, "the certificate has ended"));
     happened(new NodeEvent.Excluded(OTHER, true, Exclusion.EXPIRED, "the certificate has ended"));

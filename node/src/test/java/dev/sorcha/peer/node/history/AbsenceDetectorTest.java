@@ -81,7 +81,7 @@ final class AbsenceDetectorTest {
     learnsFrom(UNARY);
 
     var self = new PeerInfo(UNARY, "", 0, List.of(), new Capabilities(true, true, 1, false));
-    Frame.Hello hello = new Frame.Hello(self, "", true, true, false, false, false, false);
+    Frame.Hello hello = new Frame.Hello(self, "");
     watch.stepped(new Input.FrameArrived(new LinkId(1), hello, true), List.of());
     ticks(Duration.ofMinutes(1));
 
@@ -207,8 +207,7 @@ final class AbsenceDetectorTest {
     var self = new PeerInfo(leaf, "", 0, List.of(), new Capabilities(true, true, 1, false));
     watch.stepped(new Input.Vouched(leaf, Roles.LEAF, Duration.ofDays(1), true), List.of());
     watch.stepped(
-        new Input.FrameArrived(
-            new LinkId(1), new Frame.Hello(self, "", true, true, false, false, false, false), true),
+        new Input.FrameArrived(new LinkId(1), new Frame.Hello(self, ""), true),
         List.of(new Effect.Publish(new NodeEvent.PeerUp(leaf, "stream"))));
     publish(new NodeEvent.PeerDown(PEER, "gone"));
     ticks(HOUR.multipliedBy(2));

@@ -45,6 +45,9 @@ public final class WireSize {
 
   private static final int ORIGINAL_MESSAGE = 94;
 
+  /** The tag and length of the agent, and four flags. */
+  private static final int HELLO_FIELDS = 10;
+
   private WireSize() {}
 
   /**
@@ -60,23 +63,8 @@ public final class WireSize {
     }
     int content =
         switch (frame) {
-          case Frame.Hello(
-                  var self,
-                  var agent,
-                  var alone,
-                  var servesLog,
-                  var answersStreams,
-                  var waits,
-                  var compares,
-                  _) ->
-              peer(self)
-                  + agent.length()
-                  + 2
-                  + (alone ? 2 : 0)
-                  + (servesLog ? 2 : 0)
-                  + (answersStreams ? 2 : 0)
-                  + (waits ? 2 : 0)
-                  + (compares ? 2 : 0);
+          case Frame.Hello hello ->
+ peer(hello.self()) + hello.agent().length() + HELLO_FIELDS + (hello.alone() ? 2 : 0);
           case Frame.Announce(var entries, var custody, _) -> LISTS + entries.size() * ENTRY;
           case Frame.Get(var ids) -> ids.size() * ID;
           case Frame.Body(var claimed, var transaction) -> ID + 3 + transaction.size();

@@ -5,6 +5,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Capabilities;
@@ -219,8 +220,7 @@ final class HostilePeer implements AutoCloseable {
       case Input.LinkUp(var link, var peer, var host, var direction, var at, _) -> {
         // Nothing may precede the hello.
         send(
-            link,
-            new Frame.Hello(script.claims(id), "hostile", true, false, false, false, false, false));
+            link, new Frame.Hello(script.claims(id), "hostile", Frame.Hello.PROTOCOL, true, false));
         send(link, new Frame.Credit(true, Frame.MAX_CREDIT));
         links.put(link, at);
         nodes.add(peer);
@@ -236,6 +236,9 @@ final class HostilePeer implements AutoCloseable {
       case Input.DialFailed failed -> dialled.remove(failed.address());
       case Input.FrameArrived(var link, Frame.Ping(var number), var ours) ->
           send(link, new Frame.Pong(number));
+      case Input.FrameArrived(var link, Frame.History.Ask ask, _) ->
+          // A node holds no round with a peer until it has read that peer's log.
+          send(link, emptyPage(ask.after()));
       case Input.FrameArrived(var link, var frame, var ours) -> {
         if (!rests) {
           script.hears(this, link, frame);
@@ -243,6 +246,12 @@ final class HostilePeer implements AutoCloseable {
       }
       default -> {}
     }
+  }
+
+  private static Frame emptyPage(long after) {
+    var details =
+        new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
+    return new Frame.History.Page(after, List.of(), List.of(), after, after, Optional.of(details));
   }
 
   /** Binds the socket of a dial. */

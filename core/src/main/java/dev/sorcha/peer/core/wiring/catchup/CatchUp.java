@@ -126,7 +126,7 @@ public final class CatchUp {
     this.reader = reading.reader;
     this.reconcile = reading.reconcile;
     gossip.bodies().leaveBacklogsTo(reader::onSubmissionOf);
-    gossip.pause().applyTo(reader.priority()::canReadLater, streams::waitsForBacklog);
+    gossip.pause().applyTo(reader.priority()::canReadLater, streams::speaksOurs);
     var served =
         new LogServer.Local(
             config.roles().distributes(),
@@ -179,9 +179,17 @@ public final class CatchUp {
 
   // Peers.
 
+  /** Whether this node and a peer read each other's logs. */
+  public boolean exchangesLogsWith(PeerId peer) {
+    return config.reconcile().on() && links.streams().speaksOurs(peer);
+  }
+
   /** A hello showed that the peer understands our frames. May be called repeatedly. */
   public void onOurs(PeerId peer, Instant now, Effects out) {
-    boolean servesLog = links.streams().servesLog(peer);
+    // A link that renews another may be one without a hello.
+    if (!links.streams().speaksOurs(peer)) {
+      return;
+    }
     if (links.streams().sendsHints(peer)) {
       hints.reader().onPeerUp(peer);
     }
@@ -193,7 +201,7 @@ public final class CatchUp {
       return;
     }
     if (config.membership().isLeaf()) {
-      if (servesLog && !knownPeers.isReadOnly(peer)) {
+      if (!knownPeers.isReadOnly(peer)) {
         reader.onPeerUp(peer, true, directory.isArchive(peer), now);
       }
       startTicking(out);
@@ -205,9 +213,9 @@ public final class CatchUp {
     if (knownPeers.isReadOnly(peer)) {
       reader.onPeerDown(peer, now, out);
     } else {
-      reader.onPeerUp(peer, servesLog, directory.isArchive(peer), now);
+      reader.onPeerUp(peer, true, directory.isArchive(peer), now);
     }
-    reconcile.onPeerUp(peer, servesLog, now, out);
+    reconcile.onPeerUp(peer, true, now, out);
     startTicking(out);
   }
 

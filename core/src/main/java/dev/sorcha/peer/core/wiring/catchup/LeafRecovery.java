@@ -60,8 +60,7 @@ public final class LeafRecovery implements LeafComparisons.Hub {
     this.members = members;
     this.gossip = gossip;
     this.state = state;
-    this.inquiries =
-        new Inquiries(config.history(), reader, line, streams::answersStreams, this::linkedLeafOf);
+    this.inquiries = new Inquiries(config.history(), reader, line, this::linkedLeafOf);
     this.questions = new HubQuestions(config.self().id());
   }
 
@@ -75,13 +74,11 @@ public final class LeafRecovery implements LeafComparisons.Hub {
 
   /** The linked leaf whose messages have this origin. */
   private Optional<PeerId> linkedLeafOf(PeerId origin) {
-    return members.keysOfLeaf(origin).stream().filter(streams::answersStreams).findFirst();
+    return members.keysOfLeaf(origin).stream().filter(streams::speaksOurs).findFirst();
   }
 
   void onLeafUp(PeerId leaf) {
-    if (streams.comparesStreams(leaf)) {
-      comparisons.onLeafUp(leaf);
-    }
+    comparisons.onLeafUp(leaf);
   }
 
   void onPeerDown(PeerId peer, Effects out) {
@@ -91,7 +88,7 @@ public final class LeafRecovery implements LeafComparisons.Hub {
     if (config.membership().isLeaf() && members.memberOf(peer).isPresent()) {
       var notice = new Frame.History.Compared(0, new Comparison.OtherHubGone());
       members.hubs().stream()
-          .filter(hub -> !hub.equals(peer) && streams.comparesStreams(hub))
+          .filter(hub -> !hub.equals(peer) && streams.speaksOurs(hub))
           .forEach(hub -> out.send(hub, notice));
     }
   }
@@ -110,7 +107,7 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   }
 
   void onQuestion(PeerId hub, Frame.History.Compare frame, Effects out) {
-    if (config.membership().isLeaf() && streams.comparesStreams(hub)) {
+    if (config.membership().isLeaf() && streams.speaksOurs(hub)) {
       questions.onQuestion(hub, frame, out);
     }
   }
@@ -142,7 +139,7 @@ public final class LeafRecovery implements LeafComparisons.Hub {
   public boolean isUnlinkedFullMember(PeerId origin) {
     return members
         .memberOf(origin)
-        .filter(it -> !it.isLeaf() && !it.readOnly() && !streams.servesLog(it.key()))
+        .filter(it -> !it.isLeaf() && !it.readOnly() && !streams.speaksOurs(it.key()))
         .isPresent();
   }
 

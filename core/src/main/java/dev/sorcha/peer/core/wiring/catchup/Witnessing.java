@@ -104,7 +104,7 @@ final class Witnessing {
 
   private List<PeerId> linkedMembers() {
     return links.reachable().stream()
-        .filter(it -> members.isPresent(it) && links.streams().answersStreams(it))
+        .filter(it -> members.isPresent(it) && links.streams().speaksOurs(it))
         .toList();
   }
 

@@ -169,7 +169,7 @@ public final class LinkedPeers {
   public Optional<PeerId> onFrame(
       LinkId link, Frame frame, boolean ours, Instant now, Effects out) {
     Optional<PeerId> sender = links.streams().peerOf(link);
-    if (sender.isEmpty() || guard.isBanned(sender.get(), now)) {
+    if (sender.isEmpty() || guard.isBanned(sender.get(), now) || links.streams().isRefused(link)) {
       return Optional.empty();
     }
     PeerId from = sender.get();
@@ -205,8 +205,14 @@ public final class LinkedPeers {
       directory.onClaim(
           claim, links.streams().hostOf(link), links.streams().dialledOf(link), now, out);
     }
+    if (hello.isTooOld()) {
+      directory.onTurnedAway(from, now, out);
+      directory.redials().onRefused(from);
+      links.streams().refuse(link, out);
+      return;
+    }
     dialling.rememberTransport(from);
-    links.streams().setAbilities(link, hello.servesLog() && config.reconcile().on(), hello);
+    links.streams().setSendsHints(link, hello.sendsHints());
     onLinkOutcome(link, links.onHello(link, hello.alone(), out), now, out);
     if (links.streams().speaksOurs(from)) {
       lifecycle.onOurs(from, now, out);

@@ -43,7 +43,7 @@ public final class TransactionPeers {
       return;
     }
     List<Announcement> own = outbox.custody().onPeerUp(peer);
-    if (links.streams().servesLog(peer)) {
+    if (catchUp.exchangesLogsWith(peer)) {
       gossip.onReaderUp(peer, own, outbox::contains);
     } else {
       gossip.onPeerUp(peer, streams, links.streams().speaksOurs(peer), own, outbox::contains);

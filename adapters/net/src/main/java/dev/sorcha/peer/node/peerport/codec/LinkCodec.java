@@ -140,26 +140,7 @@ public final class LinkCodec {
   private PeerMessage ours(Frame frame, boolean shortHashes) {
     LinkFrame.Builder out = LinkFrame.newBuilder();
     switch (frame) {
-      case Frame.Hello(
-              var self,
-              var agent,
-              var alone,
-              var servesLog,
-              var answersStreams,
-              var waits,
-              var compares,
-              var sendsHints) ->
-          out.setHello(
-              Hello.newBuilder()
-                  .setSelf(original.info(self))
-                  .setAgent(agent)
-                  .setAlone(alone)
-                  .setServesLog(servesLog)
-                  .setAnswersStreams(answersStreams)
-                  .setWaitsForBacklog(waits)
-                  .setComparesStreams(compares)
-                  .setSendsHints(sendsHints)
-                  .setArchive(self.capabilities().archive()));
+      case Frame.Hello hello -> out.setHello(HelloCodec.encode(hello, original));
       case Frame.Announce(var entries, var wantsCustody, var urgent) -> {
         Announce.Builder announce =
             Announce.newBuilder()
@@ -419,26 +400,7 @@ public final class LinkCodec {
   private static Optional<Frame> frame(LinkFrame message, PeerId from)
       throws MalformedMessageException {
     return switch (message.getFrameCase()) {
-      case HELLO -> {
-        String agent = message.getHello().getAgent();
-        yield Optional.of(
-            new Frame.Hello(
-                withArchive(
-                    OriginalMessages.claim(message.getHello().getSelf(), from),
-                    message.getHello().getArchive()),
-                agent
-                    .codePoints()
-                    .limit(64)
-                    .collect(
-                        StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                    .toString(),
-                message.getHello().getAlone(),
-                message.getHello().getServesLog(),
-                message.getHello().getAnswersStreams(),
-                message.getHello().getWaitsForBacklog(),
-                message.getHello().getComparesStreams(),
-                message.getHello().getSendsHints()));
-      }
+      case HELLO -> Optional.of(HelloCodec.decode(message.getHello(), from));
       case ANNOUNCE -> Optional.of(announce(message.getAnnounce()));
       case GET ->
           Optional.of(new Frame.Get(digests(message.getGet().getHashes(), Frame.MAX_ASKED)));
@@ -545,7 +507,7 @@ public final class LinkCodec {
     };
   }
 
-  private static PeerInfo withArchive(PeerInfo peer, boolean archive) {
+  static PeerInfo withArchive(PeerInfo peer, boolean archive) {
     return archive ? peer.with(peer.capabilities().withArchive(true)) : peer;
   }
 

@@ -67,12 +67,11 @@ final class LinkCodecTest {
   static final List<Frame> FRAMES =
       List.of(
           new Frame.Hello(INFO, "test/1"),
-          new Frame.Hello(INFO, "test/1", true, false, false, false, false, false),
-          new Frame.Hello(INFO, "test/1", false, true, true, false, false, false),
+          new Frame.Hello(INFO, "test/1", 1, true, false),
+          new Frame.Hello(INFO, "test/1", Integer.MAX_VALUE, false, true),
           new Frame.History.AskStreams(
               1, List.of(new StreamMark(INFO.id(), "orders", -2, 1, 3, 4))),
           new Frame.History.StreamsPassed(1, List.of(0L, Long.MAX_VALUE)),
-          new Frame.Hello(INFO, "test/1", false, true, true, false, true, false),
           new Frame.History.Compare(1, new Comparison.AskEnds(Optional.empty(), "sales", -1)),
           new Frame.History.Compare(
               2,
