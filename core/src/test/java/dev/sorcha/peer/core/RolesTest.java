@@ -72,7 +72,7 @@ final class RolesTest {
       case FOUND -> {
         node.listsLog(from, List.of());
         node.written();
-        node.sends(from, new Frame.Recon.Open(9, 0, 1, 2, 8, 1, new Symbol(3, 4)));
+        node.sends(from, new Frame.Recon.Open(9, 0, 1, 2, 1, new Symbol(3, 4)));
         node.sends(from, new Frame.Recon.Found(9, List.of(has(t)), List.of(), true, true));
       }
       case PAGE -> {

@@ -494,11 +494,6 @@ final class ScenarioTest {
         case Frame.Recon.Agree agree -> "Agree";
         case Frame.Recon.Refused(var round, var why) -> "Refused " + why;
         case Frame.Recon.Memory memory -> "Memory";
-        case Frame.Recon.Skipped skipped -> "Skipped";
-        case Frame.Recon.Expired expired -> "Expired";
-        case Frame.Recon.AskOrder ask -> "AskOrder";
-        case Frame.Recon.Order(var life, var entries, var next, var end) ->
-            "Order " + shown(entries.stream().map(Announcement::id).toList());
       };
     }
   }

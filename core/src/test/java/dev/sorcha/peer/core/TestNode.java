@@ -215,7 +215,7 @@ final class TestNode {
     written();
     listsLog(peer, List.of());
     written();
-    sends(peer, new Frame.Recon.Open(9, 0, 1, 2, Frame.Recon.WHOLE, 0, new Symbol(0, 0)));
+    sends(peer, new Frame.Recon.Open(9, 0, 1, 2, 0, new Symbol(0, 0)));
     if (framesTo(peer, written()).stream().noneMatch(Frame.Recon.Symbols.class::isInstance)) {
       throw new AssertionError("the node takes no part in the round");
     }

@@ -706,15 +706,6 @@ public sealed interface Frame {
     int MAX_WANTED = 2_048;
 
     /**
-     * Number of slices into which version 0.1.0 divides the IDs when too much differs; {@link
-     * #WHOLE} stands for all IDs.
-     */
-    int SLICES = 8;
-
-    /** The slice number of a round over all IDs. */
-    int WHOLE = SLICES;
-
-    /**
      * The same frame from an end that offers no transactions, because it is read-only. A comparison
      * then ends as if the receiver lacked nothing.
      */
@@ -722,18 +713,7 @@ public sealed interface Frame {
       return switch (this) {
         case Found(var round, _, var wanted, var decoded, var last) ->
             new Found(round, List.of(), wanted, decoded, last);
-        case Order(var life, _, _, var end) -> new Order(life, List.of(), end, end);
-        case Expired _ -> new Expired(List.of());
-        case Open _,
-            Symbols _,
-            More _,
-            Settled _,
-            Agree _,
-            Refused _,
-            AskOrder _,
-            Memory _,
-            Skipped _ ->
-            this;
+        case Open _, Symbols _, More _, Settled _, Agree _, Refused _, Memory _ -> this;
       };
     }
 
@@ -745,11 +725,10 @@ public sealed interface Frame {
      *     of each end
      * @param key0 first half of the key for short IDs
      * @param key1 second half of the key
-     * @param slice the slice to compare, 0 to {@link #WHOLE}
      * @param size number of IDs in the sender's set
      * @param first the sender's first symbol
      */
-    record Open(long round, long base, long key0, long key1, int slice, int size, Symbol first)
+    record Open(long round, long base, long key0, long key1, int size, Symbol first)
         implements Recon {}
 
     /**
@@ -819,51 +798,6 @@ public sealed interface Frame {
 
       public Memory {
         samples = List.copyOf(samples);
-      }
-    }
-
-    /**
-     * Names some transactions that the sender had and no longer offers or serves. A receiver that
-     * lacks one may have missed it for good.
-     */
-    record Expired(List<Entry> entries) implements Recon {
-      public static final int MAX_ENTRIES = 64;
-
-      /** A transaction with the time since it reached the sender, or a longer time. */
-      public record Entry(TxId id, Duration age) {}
-
-      public Expired {
-        entries = List.copyOf(entries);
-      }
-    }
-
-    /**
-     * A round leaves out older transactions that the sender offers. The receiver finds them in the
-     * sender's delivery log.
-     *
-     * @param life the run of the sender in which the position counts
-     * @param before the position at which the compared set begins
-     */
-    record Skipped(long life, long before) implements Recon {}
-
-    /**
-     * Asks for the next page of the receiver's delivery log.
-     *
-     * @param life the run of the receiver in which the position counts; after a restart, reading
-     *     begins at the start
-     * @param after position after which the page begins
-     */
-    record AskOrder(long life, long after) implements Recon {}
-
-    /**
-     * A page of the sender's delivery log.
-     *
-     * @param next position after which the next page begins
-     * @param end position of the newest transaction
-     */
-    record Order(long life, List<Announcement> entries, long next, long end) implements Recon {
-      public Order {
-        entries = List.copyOf(entries);
       }
     }
   }

@@ -30,14 +30,6 @@ public interface Held {
     return Optional.empty();
   }
 
-  /**
-   * The time since which an unknown transaction counts as missed rather than forgotten. It is empty
-   * if the node is far from forgetting any, and none if the node knows no ages.
-   */
-  default Optional<OptionalInstant> noticesLossesSince() {
-    return remembersSince().map(OptionalInstant::of);
-  }
-
   /** A time at or before the arrival of all known transactions. */
   Instant earliestArrival();
 
@@ -46,16 +38,8 @@ public interface Held {
     return first();
   }
 
-  /** A time at or before the arrival of the transaction at this position. */
-  Instant arrivalAt(long position);
-
   /** The position of a transaction; -1 if it is unknown. */
   long positionOf(TxId id);
-
-  /** The first position after those that may have been fetched from archive nodes. */
-  default long firstAfterHistory() {
-    return first();
-  }
 
   /** Some of the transactions that arrived since {@link #remembersSince}, evenly spread. */
   default List<TxId> remembered(int limit) {

@@ -9,9 +9,6 @@ public interface NeighbourLogs {
   /** Whether a round with this peer must wait, because it would fetch a backlog out of order. */
   boolean isBusyWith(PeerId peer, Instant now);
 
-  /** Whether any log is being read. */
-  boolean isReading();
-
   /**
    * Whether what a peer names is left to the read that follows the round. After a long backlog,
    * gossip would fetch many bodies that the store then drops as duplicates.
@@ -30,7 +27,4 @@ public interface NeighbourLogs {
 
   /** This node's log has records that no round will make the peer read. */
   void onUncomparedRecords(PeerId peer, Effects out);
-
-  /** A page of IDs has arrived from version 0.1.0. Gossip fetches all of them. */
-  void onOrder(PeerId from, Frame.Recon.Order order, Instant now, Effects out);
 }

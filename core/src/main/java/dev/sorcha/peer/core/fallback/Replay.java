@@ -13,8 +13,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Chooses the recent transactions to announce to a peer that cannot read this node's log: a legacy
- * peer, one of version 0.1.0, or one without a stream. Otherwise a broken link could keep them from
- * it.
+ * peer, or one without a stream. Otherwise a broken link could keep them from it.
  *
  * <p>A peer that reconciles, or has no stream, hears only of what arrived since it was last
  * connected, or in the last 40 s.

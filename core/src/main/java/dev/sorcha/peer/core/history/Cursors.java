@@ -304,11 +304,6 @@ public final class Cursors {
     state.saveIf(true);
   }
 
-  /** A member of version 0.1.0 is linked. Nobody can keep a cursor for it until its upgrade. */
-  public void onUntracked(PeerId member, Instant now) {
-    putVouched(member, Cursor.indirect(LogPosition.NONE, 0, OptionalInstant.of(now)));
-  }
-
   /**
    * A log does not know a position. If it is of the log's present run, the machine was rolled back
    * with its memory, and the cursor must count as one of another run.

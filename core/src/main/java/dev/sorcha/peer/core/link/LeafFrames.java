@@ -109,11 +109,7 @@ public final class LeafFrames {
           Frame.Recon.Settled _,
           Frame.Recon.Agree _,
           Frame.Recon.Refused _,
-          Frame.Recon.Memory _,
-          Frame.Recon.Expired _,
-          Frame.Recon.Skipped _,
-          Frame.Recon.AskOrder _,
-          Frame.Recon.Order _ ->
+          Frame.Recon.Memory _ ->
           Sender.NEITHER;
     };
   }

@@ -255,11 +255,6 @@ final class Partner {
     return overdue;
   }
 
-  /** Whether a comparison with the peer is due, or what it has found is being fetched. */
-  boolean isCatchingUp() {
-    return due.isPresent() || serving.isPresent() || !told.isEmpty();
-  }
-
   /** Whether the peer claims a transaction that this node lacks. */
   boolean claims() {
     return !told.isEmpty() || !silent.isEmpty();

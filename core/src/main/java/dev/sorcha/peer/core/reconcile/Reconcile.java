@@ -8,7 +8,6 @@ import dev.sorcha.peer.core.boundary.Held;
 import dev.sorcha.peer.core.boundary.NeighbourLogs;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
-import dev.sorcha.peer.core.fallback.EarlierReleases;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -62,7 +61,6 @@ public final class Reconcile {
 
   private final Rounds rounds;
   private final NeighbourLogs logs;
-  private final EarlierReleases earlier;
   private Instant nextRound = Instant.MIN;
   private boolean ticking;
 
@@ -85,10 +83,9 @@ public final class Reconcile {
     this.held = held;
     this.random = random;
     this.logs = logs;
-    this.earlier =
-        new EarlierReleases(config.announces(), config.quietInterval(), held, random.nextLong());
-    this.rounds =
-        new Rounds(config, held, random, logs, isSendingBacklog, earlier, partners.values());
+    // The fixed seeds of simulations and lifetime tests depend on the number of draws.
+    var _ = random.nextLong();
+    this.rounds = new Rounds(config, held, random, logs, isSendingBacklog, partners.values());
   }
 
   /**
@@ -112,12 +109,8 @@ public final class Reconcile {
     AWAITED
   }
 
-  /**
-   * A peer has exchanged hellos on a link. The end with the smaller ID begins the first round.
-   *
-   * @param servesLog whether it runs version 0.2.0 or later
-   */
-  public void onPeerUp(PeerId peer, boolean servesLog, Instant now, Effects out) {
+  /** A peer has exchanged hellos on a link. The end with the smaller ID begins the first round. */
+  public void onPeerUp(PeerId peer, Instant now, Effects out) {
     if (partners.containsKey(peer)) {
       return;
     }
@@ -128,9 +121,6 @@ public final class Reconcile {
         .filter(since -> !since.isAfter(now))
         .map(since -> new Recon.Memory(since, now, held.remembered(Recon.Memory.MAX_SAMPLES)))
         .ifPresent(memory -> out.send(peer, memory));
-    if (!servesLog) {
-      earlier.onPeerUp(partner.id, () -> partner.offeredFrom(held), now);
-    }
     partner.headStart = Duration.ofMillis(random.nextLong(config.quietInterval().toMillis() + 1));
     partners.put(peer, partner);
     if (self.compareTo(peer) < 0) {
@@ -164,7 +154,6 @@ public final class Reconcile {
     if (gone != null) {
       claimants.remove(gone);
       rounds.onGone(gone);
-      earlier.onPeerDown(peer);
     }
   }
 
@@ -182,9 +171,7 @@ public final class Reconcile {
     if (partner == null) {
       return Heard.NOTHING;
     }
-    earlier.onFrame(from, frame, now, out);
     return switch (frame) {
-      case Recon.Expired _, Recon.AskOrder _ -> Heard.NOTHING;
       case Recon.Open open -> {
         if (partner.asked++ >= MAX_ROUNDS_PER_TICK || logs.isBusyWith(from, now)) {
           out.send(from, new Recon.Refused(open.round(), Recon.Refusal.BUSY));
@@ -208,7 +195,7 @@ public final class Reconcile {
         yield Heard.NOTHING;
       }
       case Recon.Agree(var round) -> {
-        rounds.onAgree(partner, round, now, out);
+        rounds.agree(partner, round, now, out);
         yield Heard.NOTHING;
       }
       case Recon.Refused(var round, var why) -> {
@@ -217,14 +204,6 @@ public final class Reconcile {
       }
       case Recon.Memory memory -> {
         partner.onMemory(memory, held, now);
-        yield Heard.NOTHING;
-      }
-      case Recon.Skipped _ -> {
-        logs.plan(from, now);
-        yield Heard.NOTHING;
-      }
-      case Recon.Order order -> {
-        logs.onOrder(from, order, now, out);
         yield Heard.NOTHING;
       }
     };
@@ -260,11 +239,6 @@ public final class Reconcile {
       }
     }
     return overdue;
-  }
-
-  /** A peer asked for a transaction, and the store no longer has its bytes. */
-  public void onPruned(TxId id) {
-    earlier.onPruned(id);
   }
 
   /** A peer's log was read to its end. */
@@ -388,14 +362,7 @@ public final class Reconcile {
         offenders.add(partner.id);
       }
     }
-    earlier.onTick(this::isCatchingUp, now, out);
     return offenders;
-  }
-
-  private boolean isCatchingUp() {
-    return rounds.isUnderWay()
-        || logs.isReading()
-        || partners.values().stream().anyMatch(Partner::isCatchingUp);
   }
 
   private Duration jittered(Duration pause) {

@@ -9,7 +9,6 @@ import dev.sorcha.peer.core.boundary.NeighbourLogs;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeEvent.RoundResult;
 import dev.sorcha.peer.core.boundary.Symbol;
-import dev.sorcha.peer.core.fallback.EarlierReleases;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.reconcile.sketch.ShortIds;
 import java.time.Duration;
@@ -47,7 +46,6 @@ final class Rounds {
   private final RandomGenerator random;
   private final NeighbourLogs logs;
   private final BooleanSupplier isSendingBacklog;
-  private final EarlierReleases earlier;
 
   /** All peers with a link. */
   private final Collection<Partner> partners;
@@ -67,14 +65,12 @@ final class Rounds {
       RandomGenerator random,
       NeighbourLogs logs,
       BooleanSupplier isSendingBacklog,
-      EarlierReleases earlier,
       Collection<Partner> partners) {
     this.config = config;
     this.held = held;
     this.random = random;
     this.logs = logs;
     this.isSendingBacklog = isSendingBacklog;
-    this.earlier = earlier;
     this.partners = partners;
     this.secret = new ShortIds(random.nextLong(), random.nextLong());
   }
@@ -94,20 +90,17 @@ final class Rounds {
     partner.told.clear();
     long key0 = newKey();
     long key1 = newKey();
-    Snapshot set = snapshot(partner, new ShortIds(key0, key1), out);
+    Snapshot set = snapshot(partner, new ShortIds(key0, key1));
     Round round = new Round(partner, newNumber(), set, now);
     active = Optional.of(round);
     Symbol first = set.sketch().first();
     out.send(
         partner.id,
-        new Recon.Open(
-            round.number, partner.base.round(), key0, key1, Recon.WHOLE, set.size(), first));
+        new Recon.Open(round.number, partner.base.round(), key0, key1, set.size(), first));
   }
 
-  private Snapshot snapshot(Partner partner, ShortIds shortIds, Effects out) {
-    Snapshot set = Snapshot.take(held, partner.base, config.window(), shortIds);
-    earlier.onSnapshot(partner.id, partner.base().cut(), set.start(), out);
-    return set;
+  private Snapshot snapshot(Partner partner, ShortIds shortIds) {
+    return Snapshot.take(held, partner.base, config.window(), shortIds);
   }
 
   /** Too much differs for coded symbols, so the peer's log is read instead. */
@@ -115,7 +108,7 @@ final class Rounds {
     partner.notDue();
     partner.reset();
     partner.told.clear();
-    partner.agreesAfterRead = !earlier.includes(partner.id);
+    partner.agreesAfterRead = true;
     logs.plan(partner.id, now);
   }
 
@@ -140,21 +133,15 @@ final class Rounds {
       active = Optional.empty();
       partner.dueAt(now.plus(SECOND_TRY));
     }
-    if (earlier.includes(partner.id) && partner.hasOpenProposal()) {
-      // The round has crossed the proposal, and would end in another read of the same pages.
-      out.send(partner.id, new Recon.Refused(open.round(), Recon.Refusal.BUSY));
-      return;
-    }
     if (!isBasedOn(partner, open.base())) {
       out.send(partner.id, new Recon.Refused(open.round(), Recon.Refusal.BASE));
       return;
     }
     partner.lastRound = now;
     ShortIds shortIds = new ShortIds(open.key0(), open.key1());
-    Snapshot set = snapshot(partner, shortIds, out);
+    Snapshot set = snapshot(partner, shortIds);
     int apart = Math.abs(set.size() - open.size());
-    // Version 0.1.0 compares slices of the IDs after an undecoded round.
-    if (apart > decodable() || open.slice() != Recon.WHOLE) {
+    if (apart > decodable()) {
       out.send(partner.id, new Recon.Refused(open.round(), Recon.Refusal.FAR));
       readLog(partner, now);
       return;
@@ -270,7 +257,7 @@ final class Rounds {
 
   private List<Announcement> offered(Partner partner, Snapshot set, long[] names, Effects out) {
     // The set has only the newest part of a long backlog. The log and the outbox keep the order.
-    if (names.length > 0 && isSendingBacklog.getAsBoolean() && !earlier.includes(partner.id)) {
+    if (names.length > 0 && isSendingBacklog.getAsBoolean()) {
       set.withhold();
       logs.onUncomparedRecords(partner.id, out);
       return List.of();
@@ -293,7 +280,6 @@ final class Rounds {
   private void onUndecoded(Round round, Instant now, Effects out) {
     Partner partner = round.partner;
     out.send(partner.id, new Recon.Found(round.number, List.of(), List.of(), false, true));
-    earlier.onUndecoded(partner.id, round.number, out);
     finish(round, RoundResult.FAR, now, out);
     readLog(partner, now);
   }
@@ -422,20 +408,6 @@ final class Rounds {
     }
   }
 
-  /**
-   * A peer has read this node's log in place of a round. One of version 0.1.0 may drop its proposal
-   * by opening a round at once, so it gets a proposal of this node.
-   */
-  void onAgree(Partner partner, long number, Instant now, Effects out) {
-    if (earlier.includes(partner.id)) {
-      propose(partner, now, out);
-      // Its side of the agreement also covers what it has stored since this node last read.
-      logs.plan(partner.id, now);
-    } else {
-      agree(partner, number, now, out);
-    }
-  }
-
   private void propose(Partner partner, Instant now, Effects out) {
     partner.proposed = newNumber();
     out.send(partner.id, new Recon.Agree(partner.proposed));
@@ -446,12 +418,12 @@ final class Rounds {
    * Agrees without a round, as the base of the next one. The newest transactions are compared
    * again, because some may have been on their way.
    */
-  private void agree(Partner partner, long number, Instant now, Effects out) {
+  void agree(Partner partner, long number, Instant now, Effects out) {
     // If the proposals of both ends cross, the higher number wins.
     if (partner.hasOpenProposal() && number < partner.proposed) {
       return;
     }
-    long cut = Math.max(held.first(), Math.min(held.end() - OVERLAP, earlier.maxCut(partner.id)));
+    long cut = Math.max(held.first(), held.end() - OVERLAP);
     partner.propose(new Agreement(number, cut, new LinkedHashSet<>()));
     settle(partner, now, out);
   }

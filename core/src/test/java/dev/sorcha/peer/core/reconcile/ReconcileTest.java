@@ -36,7 +36,6 @@ final class ReconcileTest {
   private final End a = new End(A, B);
   private final End b = new End(B, A);
   private Instant now = Instant.EPOCH;
-  private boolean servesLog = true;
 
   @Test
   void equalEndsNeedTwoFrames() {
@@ -101,8 +100,8 @@ final class ReconcileTest {
     passes(Duration.ofMinutes(5));
     a.machine.onPeerDown(B);
     b.machine.onPeerDown(A);
-    a.machine.onPeerUp(B, servesLog, now, a.out());
-    b.machine.onPeerUp(A, servesLog, now, b.out());
+    a.machine.onPeerUp(B, now, a.out());
+    b.machine.onPeerUp(A, now, b.out());
     a.ends();
     b.incoming.clear();
     a.kinds.clear();
@@ -230,90 +229,6 @@ final class ReconcileTest {
   }
 
   @Test
-  void earlierReleaseIsToldToReadWhatTheWindowLeavesOut() {
-    servesLog = false;
-    both(ReconcileConfig.DEFAULT.window() + 9_000);
-
-    meet();
-    passes(Duration.ofSeconds(5));
-
-    assertThat(List.of(a.kinds, b.kinds)).allMatch(kinds -> kinds.contains("Skipped"));
-    assertThat(List.of(a.reads, b.reads)).containsOnly(1);
-  }
-
-  @Test
-  void earlierReleaseIsMadeToReadAfterAnUndecodedRound() {
-    servesLog = false;
-    a.hold(ids("a", 3_000));
-    b.hold(ids("b", 3_000));
-
-    meet();
-
-    assertThat(a.kinds).containsSequence("Found", "Open");
-    assertThat(a.sizes).containsExactly(3_000, Integer.MAX_VALUE);
-  }
-
-  @Test
-  void earlierReleaseGetsNoAgreementBeforeItHasRead() {
-    servesLog = false;
-    a.hold(ids("a", 5_000));
-    b.fetches = false;
-
-    meet();
-    passes(Duration.ofSeconds(15));
-
-    assertThat(a.reads).isPositive();
-    assertThat(a.kinds).doesNotContain("Agree");
-  }
-
-  @Test
-  void backlogThatArrivesAfterTheLastPageOfAnEarlierReleaseIsStillCompared() {
-    servesLog = false;
-    both(100);
-    meet();
-    a.hears(new Recon.AskOrder(0, 0));
-    a.hold(ids("from a third node", 900));
-
-    a.hears(new Recon.Agree(7));
-    a.hears(new Recon.Settled(lastSettledByA()));
-    a.fetch();
-    now = now.plusSeconds(15);
-    a.ends();
-
-    assertThat(a.sizes).containsExactly(100, 900);
-  }
-
-  @Test
-  void backlogThatAnEarlierReleaseStoresJustBeforeTheAgreementIsFetched() {
-    servesLog = false;
-    both(100);
-    meet();
-    b.hold(ids("from a third node", 900));
-
-    a.hears(new Recon.Agree(7));
-    a.fetch();
-
-    assertThat(a.holding).hasSize(1_000);
-  }
-
-  @Test
-  void roundOfAnEarlierReleaseThatCrossesTheAgreementDoesNotStartAnotherRead() {
-    servesLog = false;
-    both(100);
-    meet();
-    a.hears(new Recon.Agree(7));
-    a.fetch();
-
-    a.hears(new Recon.Open(9, 0, 1, 1, Recon.WHOLE, 5_000, new Symbol(1, 1)));
-
-    assertThat(b.incoming.getLast()).isEqualTo(new Recon.Refused(9, Recon.Refusal.BUSY));
-  }
-
-  private long lastSettledByA() {
-    return ((Recon.Settled) b.incoming.getLast()).round();
-  }
-
-  @Test
   void ignoresFramesOutsideOfRounds() {
     both(10);
     meet();
@@ -326,8 +241,7 @@ final class ReconcileTest {
             new Recon.More(9, 0, 5),
             new Recon.Found(9, List.of(some), List.of(1L), true, true),
             new Recon.Settled(9),
-            new Recon.Refused(9, Recon.Refusal.FAR),
-            new Recon.Order(9, List.of(some), 5, 9))) {
+            new Recon.Refused(9, Recon.Refusal.FAR))) {
       assertThat(a.hears(stray)).isEmpty();
     }
     assertThat(a.sent).isZero();
@@ -335,16 +249,13 @@ final class ReconcileTest {
 
   @Test
   void limitsAnswersPerSecond() {
-    servesLog = false;
     both(10);
     meet();
     a.kinds.clear();
     for (int i = 1; i <= 1_000; i++) {
-      a.hears(new Recon.Open(i, 0, i, i, Recon.WHOLE, 5, new Symbol(i, i)));
-      a.hears(new Recon.AskOrder(0, 0));
+      a.hears(new Recon.Open(i, 0, i, i, 5, new Symbol(i, i)));
     }
     assertThat(a.kinds.stream().filter("Refused"::equals).count()).isGreaterThan(900);
-    assertThat(a.kinds.stream().filter("Order"::equals).count()).isLessThanOrEqualTo(20);
   }
 
   @Test
@@ -352,9 +263,8 @@ final class ReconcileTest {
     a.hold(ids("a", 20));
     for (int i = 1; i <= 17; i++) {
       PeerId peer = new PeerId("%064x".formatted(i));
-      a.machine.onPeerUp(peer, servesLog, now, a.out());
-      a.machine.onFrame(
-          peer, new Recon.Open(i, 0, i, i, Recon.WHOLE, 5, new Symbol(i, i)), now, a.out());
+      a.machine.onPeerUp(peer, now, a.out());
+      a.machine.onFrame(peer, new Recon.Open(i, 0, i, i, 5, new Symbol(i, i)), now, a.out());
     }
     a.deliver();
 
@@ -419,8 +329,8 @@ final class ReconcileTest {
   private void meet() {
     a.machine.onPeerDown(B);
     b.machine.onPeerDown(A);
-    a.machine.onPeerUp(B, servesLog, now, a.out());
-    b.machine.onPeerUp(A, servesLog, now, b.out());
+    a.machine.onPeerUp(B, now, a.out());
+    b.machine.onPeerUp(A, now, b.out());
     exchange();
   }
 
@@ -538,11 +448,6 @@ final class ReconcileTest {
     }
 
     @Override
-    public boolean isReading() {
-      return isReading;
-    }
-
-    @Override
     public void plan(PeerId peer, Instant at) {
       isReading = true;
       reads++;
@@ -555,9 +460,6 @@ final class ReconcileTest {
 
     @Override
     public void onUncomparedRecords(PeerId peer, Effects out) {}
-
-    @Override
-    public void onOrder(PeerId from, Recon.Order order, Instant at, Effects out) {}
 
     void fetch() {
       if (fetches && isReading) {
@@ -602,11 +504,6 @@ final class ReconcileTest {
     @Override
     public Instant earliestArrival() {
       return Instant.EPOCH;
-    }
-
-    @Override
-    public Instant arrivalAt(long position) {
-      return earliestArrival();
     }
 
     @Override

@@ -340,7 +340,7 @@ final class InquiriesTest {
 
   private void link(PeerId... peers) {
     for (PeerId peer : peers) {
-      reader.onPeerUp(peer, true, false, now);
+      reader.onPeerUp(peer, false, now);
       page(peer);
     }
   }

@@ -64,7 +64,7 @@ public final class WireSize {
     int content =
         switch (frame) {
           case Frame.Hello hello ->
- peer(hello.self()) + hello.agent().length() + HELLO_FIELDS + (hello.alone() ? 2 : 0);
+              peer(hello.self()) + hello.agent().length() + HELLO_FIELDS + (hello.alone() ? 2 : 0);
           case Frame.Announce(var entries, var custody, _) -> LISTS + entries.size() * ENTRY;
           case Frame.Get(var ids) -> ids.size() * ID;
           case Frame.Body(var claimed, var transaction) -> ID + 3 + transaction.size();
@@ -163,11 +163,7 @@ public final class WireSize {
           NUMBER + entries.size() * ENTRY + wanted.size() * 8 + 8;
       case Frame.Recon.Settled _, Frame.Recon.Agree _ -> NUMBER;
       case Frame.Recon.Refused refused -> NUMBER + 2;
-      case Frame.Recon.AskOrder _, Frame.Recon.Skipped _ -> 2 * NUMBER;
       case Frame.Recon.Memory memory -> 2 * NUMBER + memory.samples().size() * ENTRY;
-      case Frame.Recon.Expired expired -> expired.entries().size() * ENTRY;
-      case Frame.Recon.Order(var life, var entries, var next, var end) ->
-          NUMBER + entries.size() * ENTRY + 8 + 4;
     };
   }
 

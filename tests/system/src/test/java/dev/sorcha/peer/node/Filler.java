@@ -63,7 +63,6 @@ record Filler(List<TxId> bodies, TxId large, int known, boolean deaf, AtomicInte
                   0,
                   random.nextLong(),
                   random.nextLong(),
-                  Frame.Recon.WHOLE,
                   known,
                   new Symbol(random.nextLong(), random.nextInt())));
       case 3 -> {

@@ -140,7 +140,7 @@ final class HostilePeersIT {
   private record Asker(int symbols, AtomicInteger sent) implements HostilePeer.Script {
     @Override
     public void attacks(HostilePeer self, LinkId link) {
-      self.send(link, new Frame.Recon.Open(1, 0, 2, 3, Frame.Recon.WHOLE, 5, new Symbol(6, 7)));
+      self.send(link, new Frame.Recon.Open(1, 0, 2, 3, 5, new Symbol(6, 7)));
     }
 
     @Override

@@ -57,17 +57,9 @@ final class ReconcileCounters {
           case Recon.Symbols sending -> sending.symbols().size() * Symbol.BYTES;
           case Recon.Found found ->
               found.entries().size() * ENTRY_BYTES + found.wanted().size() * Long.BYTES;
-          case Recon.Order order -> order.entries().size() * ENTRY_BYTES;
           case Recon.Open open -> Symbol.BYTES;
-          case Recon.Expired expired -> expired.entries().size() * ENTRY_BYTES;
           case Recon.Memory memory -> memory.samples().size() * ENTRY_BYTES;
-          case Recon.More _,
-              Recon.Settled _,
-              Recon.Agree _,
-              Recon.Refused _,
-              Recon.AskOrder _,
-              Recon.Skipped _ ->
-              0;
+          case Recon.More _, Recon.Settled _, Recon.Agree _, Recon.Refused _ -> 0;
         };
     sent.increment(FRAME_BYTES + content);
   }

@@ -108,7 +108,6 @@ public final class TxSteps {
       case Frame.Push(var entries, var custody) ->
           each(entries, entry -> new TxStep.Heard(entry.claimed(), peer, "pushed"));
       case Frame.Recon.Found found -> heard(peer, found.entries(), "by reconciliation");
-      case Frame.Recon.Order order -> heard(peer, order.entries(), "in its delivery log");
       case Frame.Get(var ids) -> each(ids, id -> new TxStep.Exchanged(id, What.WANTED, peer, ""));
       case Frame.NotFound(var ids) -> each(ids, id -> notFound(id, peer));
       case Frame.Stored(var ids, var held) ->

@@ -30,7 +30,7 @@ public final class BacklogPriority {
   /** Whether this node can find in a peer's log what it does not take from that peer now. */
   public boolean canReadLater(PeerId peer) {
     LogSource source = sources.get(peer);
-    return source != null && source.isLinkedLog();
+    return source != null && source.isLinked();
   }
 
   /**
@@ -54,7 +54,7 @@ public final class BacklogPriority {
             .filter(source -> !source.current().needsGossip())
             .findFirst();
     if (wasActive && !isActive()) {
-      sources.values().stream().filter(LogSource::isLinkedLog).forEach(it -> it.plan(now, 0));
+      sources.values().stream().filter(LogSource::isLinked).forEach(it -> it.plan(now, 0));
     }
   }
 

@@ -77,7 +77,7 @@ final class IdRelease {
         .neighbours()
         .filter(log ->
             state.cursors().isRecent(log)
-                || (sources.containsKey(log) && sources.get(log).isLinkedLog()));
+                || (sources.containsKey(log) && sources.get(log).isLinked()));
   }
 
   /** Returns whether these logs were read since a time. A quiet one is read only on request. */

@@ -13,7 +13,6 @@ import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.losses.GapRule;
 import dev.sorcha.peer.core.history.losses.Shortfall;
 import dev.sorcha.peer.core.history.losses.SkippedRange;
-import dev.sorcha.peer.core.history.reading.LogSource.Kind;
 import dev.sorcha.peer.core.history.reading.LogSource.Relation;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Instant;
@@ -83,12 +82,8 @@ final class LogAccount {
     isFirstRead = false;
   }
 
-  void onLinked(Kind kind) {
+  void onLinked() {
     offer = offer.filter(CursorOffer::isJudged);
-    // A position of one protocol means nothing in another.
-    if (kind == Kind.EARLIER_RELEASE || (kind == Kind.EARLIER_ARCHIVE && reached.run() != 0)) {
-      reached = LogPosition.NONE;
-    }
   }
 
   LogPosition reached() {
@@ -147,14 +142,13 @@ final class LogAccount {
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     boolean isBeforeJoin = reached.position() <= joinPosition;
-    boolean mayBeLoss = !isBeforeJoin && source.kind() != Kind.EARLIER_RELEASE;
     if (isBeforeJoin && !page.missing().isEmpty()) {
       skip(new SkippedRange(peer, reached, page.oldAtInStore()), now);
     }
-    if (mayBeLoss && !page.missing().isEmpty()) {
+    if (!isBeforeJoin && !page.missing().isEmpty()) {
       openShortfall(now).addMissing(page.missing(), reached, page.arrivedAt());
     }
-    if (mayBeLoss && page.hasOversized()) {
+    if (!isBeforeJoin && page.hasOversized()) {
       state.losses().record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
     }
     if (page.leavesOut()) {
@@ -305,7 +299,7 @@ final class LogAccount {
    * @param maxOwnStep limit for how far the cursor's position in this node's own log moves
    */
   private void moveCursor(OptionalInstant endedAt, long maxOwnStep) {
-    if (shortfall.isPresent() || source.kind() == Kind.EARLIER_RELEASE) {
+    if (shortfall.isPresent()) {
       return;
     }
     long own = cursors.of(peer).map(Cursor::ownPosition).orElse(0L);

@@ -40,16 +40,12 @@ final class LogRead {
   /** This fills a line of 100 ms at 40 MB/s, or of 600 ms at 55 Mbit/s. */
   private static final long MAX_FETCHING_BYTES = 4 << 20;
 
-  /** An archive node of version 0.1.0 refuses more pages. */
-  private static final int EARLIER_RELEASE_PAGES = 4;
-
   /** The number of pages per request doubles while they arrive within this time. */
   private static final Duration QUICK_RESPONSE = Duration.ofSeconds(3);
 
   private static final int MAX_DOUBLINGS = 5;
 
   private final PeerId peer;
-  private final LogSource.Kind kind;
   private final HistoryConfig config;
   private final LogReader.Local local;
   private final long start;
@@ -98,14 +94,12 @@ final class LogRead {
 
   LogRead(
       PeerId peer,
-      LogSource.Kind kind,
       LogPosition after,
       long joinPosition,
       HistoryConfig config,
       LogReader.Local local,
       Instant now) {
     this.peer = peer;
-    this.kind = kind;
     this.next = after;
     this.joinPosition = joinPosition;
     this.start = after.position();
@@ -121,7 +115,7 @@ final class LogRead {
 
   /** Returns a new read of the same log. */
   LogRead from(LogPosition after, long join, Instant now) {
-    return new LogRead(peer, kind, after, join, config, local, now);
+    return new LogRead(peer, after, join, config, local, now);
   }
 
   // Pages.
@@ -133,37 +127,22 @@ final class LogRead {
     return !isAtEnd
         && askedPages == 0
         && shortened.filter(pages::contains).isEmpty()
-        && pages.size() < maxPages()
+        && pages.size() < config.maxPages()
         && count(ReadPage.State.DEFERRED) == 0;
   }
 
-  private int maxPages() {
-    return kind == LogSource.Kind.LOG ? config.maxPages() : EARLIER_RELEASE_PAGES;
-  }
-
   void ask(LogQuery query, Instant now, Effects out) {
-    askedPages =
-        kind == LogSource.Kind.LOG ? Math.min(pagesPerRequest, maxPages() - pages.size()) : 1;
+    askedPages = Math.min(pagesPerRequest, config.maxPages() - pages.size());
     askedAt = now;
     progressAt = pages.isEmpty() ? now : progressAt;
     out.send(
         peer,
-        switch (kind) {
-          case LOG ->
-              new Frame.History.Ask(next.position(), Optional.of(query.of(next.run(), askedPages)));
-          case EARLIER_ARCHIVE -> new Frame.History.Ask(next.position());
-          case EARLIER_RELEASE -> new Frame.Recon.AskOrder(next.run(), next.position());
-        });
+        new Frame.History.Ask(next.position(), Optional.of(query.of(next.run(), askedPages))));
   }
 
   /** Whether this is the page that the read waits for. */
   boolean awaits(Frame.History.Page page) {
     return askedPages > 0 && page.after() == next.position();
-  }
-
-  /** The position that the awaited page was asked for. */
-  LogPosition next() {
-    return next;
   }
 
   void onPage(Frame.History.Page page, long run, boolean isLast, Instant now, Effects out) {
@@ -172,15 +151,14 @@ final class LogRead {
     // A page gives no positions for what it cannot supply, so the part after the join is read
     // again.
     long after = first.map(PageDetails.FirstContact::start).orElse(page.after());
-    boolean spansJoin =
-        kind == LogSource.Kind.LOG && after < joinPosition && joinPosition < page.next();
+    boolean spansJoin = after < joinPosition && joinPosition < page.next();
     next = new LogPosition(run, spansJoin ? joinPosition : page.next());
     isAtEnd = isLast && !spansJoin;
     askedPages = isLast || spansJoin ? 0 : askedPages - 1;
     if (askedPages == 0) {
       boolean isQuick = askedAt.plus(QUICK_RESPONSE).isAfter(now);
       pagesPerRequest =
-          Math.clamp(isQuick ? 2L * pagesPerRequest : pagesPerRequest / 2, 1, maxPages());
+          Math.clamp(isQuick ? 2L * pagesPerRequest : pagesPerRequest / 2, 1, config.maxPages());
     }
     listed += page.old().size() + page.recent().size();
     unlisted = isLast ? 0 : Math.max(0, page.end() - page.next());
@@ -273,7 +251,7 @@ final class LogRead {
       for (Announcement what : page.in(ReadPage.State.WANTED)) {
         if (local.isStored(what.id())) {
           page.remove(what.id());
-        } else if (kind == LogSource.Kind.LOG && retries == 0 && local.isArriving(peer, what)) {
+        } else if (retries == 0 && local.isArriving(peer, what)) {
           page.move(what.id(), ReadPage.State.AWAITED);
         } else {
           page.move(what.id(), ReadPage.State.REQUESTED);
@@ -572,7 +550,7 @@ final class LogRead {
             .sum();
     Check.invariant(fetchingBytes == onTheirWay, "a read counts the bodies on their way");
     Check.invariant(
-        pages.size() + askedPages <= maxPages(), "a read's pages are within their limit");
+        pages.size() + askedPages <= config.maxPages(), "a read's pages are within their limit");
     Check.invariant(!isAtEnd || askedPages == 0, "a read asks for nothing after the last page");
   }
 }

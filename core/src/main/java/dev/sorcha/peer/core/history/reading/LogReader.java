@@ -10,7 +10,6 @@ import dev.sorcha.peer.core.boundary.NeighbourLogs;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.history.HistoryState;
-import dev.sorcha.peer.core.history.reading.LogSource.Kind;
 import dev.sorcha.peer.core.history.reading.LogSource.Relation;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
@@ -145,12 +144,8 @@ public final class LogReader implements NeighbourLogs {
 
   // Links.
 
-  /**
-   * A peer has exchanged hellos. May be called repeatedly.
-   *
-   * @param servesLog whether it runs version 0.2.0 or later
-   */
-  public void onPeerUp(PeerId peer, boolean servesLog, boolean isArchive, Instant now) {
+  /** A peer has exchanged hellos. May be called repeatedly. */
+  public void onPeerUp(PeerId peer, boolean isArchive, Instant now) {
     if (!sources.containsKey(peer)) {
       state.cursors().inherit(peer);
       sources.put(peer, new LogSource(peer, config, state, furthest, random));
@@ -160,20 +155,16 @@ public final class LogReader implements NeighbourLogs {
       return;
     }
     boolean hasWantedHistory = isArchive && config.wantsFullHistory();
-    Kind earlier = hasWantedHistory ? Kind.EARLIER_ARCHIVE : Kind.EARLIER_RELEASE;
-    Kind kind = servesLog ? Kind.LOG : earlier;
     boolean isReturning =
         local.isMember(peer) && state.cursors().neighbours().anyMatch(peer::equals);
     boolean mayBeBrief =
         local.isLargeNetwork(now) && !isReturning && isUpToDate() && !hasWantedHistory;
-    source.onLinked(kind, relationTo(peer, now));
+    source.onLinked(relationTo(peer, now));
     if (local.isMember(peer)) {
       state.cursors().onMemberLinked();
     }
     progress.onLinked(peer, isArchive);
-    if (kind != Kind.EARLIER_RELEASE) {
-      source.plan(mayBeBrief ? now.plus(LASTING_LINK) : now, 0);
-    }
+    source.plan(mayBeBrief ? now.plus(LASTING_LINK) : now, 0);
     needsStep = true;
   }
 
@@ -184,7 +175,7 @@ public final class LogReader implements NeighbourLogs {
   public void onKeyChanged(PeerId successor, Instant now, Effects out) {
     LogSource source = sources.get(successor);
     if (source != null
-        && source.isLinkedLog()
+        && source.isLinked()
         && source.account().isAtFirstContact()
         && !losses.isJudging(source)
         && state.cursors().inheritLate(successor)) {
@@ -199,7 +190,7 @@ public final class LogReader implements NeighbourLogs {
   }
 
   private Stream<PeerId> linkedLogs() {
-    return sources.values().stream().filter(LogSource::isLinkedLog).map(LogSource::peer);
+    return sources.values().stream().filter(LogSource::isLinked).map(LogSource::peer);
   }
 
   private Relation relationTo(PeerId peer, Instant now) {
@@ -249,7 +240,7 @@ public final class LogReader implements NeighbourLogs {
    */
   public List<PeerId> onSubmissionOf(PeerId origin, Instant now) {
     LogSource source = sources.get(origin);
-    if (source == null || !source.isLinkedLog() || source.isRead() || isTransient(origin, now)) {
+    if (source == null || !source.isLinked() || source.isRead() || isTransient(origin, now)) {
       return List.of();
     }
     // The first notice may precede the commit.
@@ -266,7 +257,7 @@ public final class LogReader implements NeighbourLogs {
   /** How far this node has read a linked log, with the limits of its next request. */
   public Optional<Frame.History.Ask> positionIn(PeerId peer, Instant now) {
     return Optional.ofNullable(sources.get(peer))
-        .filter(LogSource::isLinkedLog)
+        .filter(LogSource::isLinked)
         .map(it -> it.position(now));
   }
 
@@ -277,7 +268,6 @@ public final class LogReader implements NeighbourLogs {
         && !isTransient(peer, now);
   }
 
-  @Override
   public boolean isReading() {
     return !reading.isEmpty();
   }
@@ -291,7 +281,7 @@ public final class LogReader implements NeighbourLogs {
   @Override
   public void onRoundEnded(PeerId peer, long round, Instant now) {
     LogSource source = sources.get(peer);
-    if (source != null && source.kind() == Kind.LOG) {
+    if (source != null) {
       source.plan(source.isRead() ? now : now.plus(LASTING_LINK), round);
       needsStep = true;
     }
@@ -336,30 +326,7 @@ public final class LogReader implements NeighbourLogs {
         || source(from).restartIfOutdated(now)) {
       return;
     }
-    if (page.details().isPresent()) {
-      read.onPage(page, page.details().get().run(), page.details().get().isLast(), now, out);
-    } else if (page.end() < page.after()) {
-      // The archive node has another database than before.
-      var toStart = new Frame.History.Page(page.after(), List.of(), List.of(), 0, page.end());
-      read.onPage(toStart, 0, false, now, out);
-    } else {
-      read.onPage(page, 0, page.next() <= page.after(), now, out);
-    }
-  }
-
-  @Override
-  public void onOrder(PeerId from, Frame.Recon.Order order, Instant now, Effects out) {
-    readOf(from)
-        .ifPresent(read -> {
-          LogPosition asked = read.next();
-          var page =
-              new Frame.History.Page(
-                  asked.position(), List.of(), order.entries(), order.next(), order.end());
-          boolean repeats = order.life() == asked.run() && order.next() <= asked.position();
-          if (read.awaits(page)) {
-            read.onPage(page, order.life(), repeats || order.next() >= order.end(), now, out);
-          }
-        });
+    page.details().ifPresent(it -> read.onPage(page, it.run(), it.isLast(), now, out));
   }
 
   /** The store has looked up the transactions of the page that ends at a position. */
@@ -517,12 +484,7 @@ public final class LogReader implements NeighbourLogs {
       notifyReaders(peer -> !isTransient(peer, now), out);
     }
     fetchedSinceTick = 0;
-    for (LogSource source : sources.values()) {
-      source.planPostponedRetries(now);
-      if (source.kind() == Kind.EARLIER_RELEASE && local.isMember(source.peer())) {
-        state.cursors().onUntracked(source.peer(), now);
-      }
-    }
+    sources.values().forEach(source -> source.planPostponedRetries(now));
     if (!isSuspended && !priority.isActive()) {
       losses.onTick(now, out);
     }
@@ -621,7 +583,7 @@ public final class LogReader implements NeighbourLogs {
   public boolean isBehind(Instant now) {
     // In a large network, new links open all the time, so one log that was read is enough.
     return progress.hasBacklog()
-        || (sources.values().stream().anyMatch(it -> it.isLinkedLog() && !it.isRead())
+        || (sources.values().stream().anyMatch(it -> it.isLinked() && !it.isRead())
             && !(local.isLargeNetwork(now)
                 && sources.values().stream().anyMatch(LogSource::isRead)));
   }
@@ -638,7 +600,7 @@ public final class LogReader implements NeighbourLogs {
    * incomplete, for example after a disk error. Without a log to read, only gossip can tell.
    */
   public Optional<Instant> completeAt(Instant now) {
-    return sources.values().stream().allMatch(it -> it.kind() == Kind.EARLIER_RELEASE)
+    return sources.isEmpty()
         ? Optional.of(now)
         : sources.values().stream()
             .flatMap(it -> it.followedAt().stream())

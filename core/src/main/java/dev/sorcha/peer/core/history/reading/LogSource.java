@@ -28,15 +28,6 @@ import java.util.random.RandomGenerator;
  */
 final class LogSource {
 
-  /** How a neighbour serves its log. */
-  enum Kind {
-    LOG,
-    /** An archive node of version 0.1.0, whose pages have no details. */
-    EARLIER_ARCHIVE,
-    /** Any other node of that version. It lists only IDs in memory, and no cursor is kept. */
-    EARLIER_RELEASE
-  }
-
   /** What this node can know about the part of the log that it has not read itself. */
   enum Relation {
     /** Members pass their cursors on, so each has one in every log. */
@@ -74,7 +65,6 @@ final class LogSource {
   /** While it is pending, a read is due or in progress. */
   private final FullRead fullRead = new FullRead();
 
-  private Kind kind = Kind.LOG;
   private Relation relation = Relation.STRANGER;
   private Phase phase = new Unlinked();
 
@@ -111,10 +101,6 @@ final class LogSource {
     return peer;
   }
 
-  Kind kind() {
-    return kind;
-  }
-
   boolean isMember() {
     return relation == Relation.MEMBER;
   }
@@ -129,13 +115,12 @@ final class LogSource {
 
   // The link.
 
-  void onLinked(Kind how, Relation who) {
-    kind = how;
+  void onLinked(Relation who) {
     relation = who;
     phase = new Idle();
     cursorsAskedAt = OptionalInstant.NONE;
     acknowledged = LogPosition.NONE;
-    account.onLinked(how);
+    account.onLinked();
   }
 
   void onUnlinked() {
@@ -147,11 +132,6 @@ final class LogSource {
 
   boolean isLinked() {
     return !(phase instanceof Unlinked);
-  }
-
-  /** Whether the peer is linked, serves its log, and reads that of this node. */
-  boolean isLinkedLog() {
-    return kind == Kind.LOG && isLinked();
   }
 
   // Reads.
@@ -167,7 +147,7 @@ final class LogSource {
 
   /** Plans a read, unless one is planned, is in progress or has begun since a time. */
   void planUnlessReadSince(Instant time, Instant now) {
-    if (phase instanceof Idle && kind == Kind.LOG && !isReadSince(time)) {
+    if (phase instanceof Idle && !isReadSince(time)) {
       plan(now, 0);
     }
   }
@@ -206,9 +186,7 @@ final class LogSource {
     readAt = Optional.empty();
     savePause = Duration.ZERO;
     savePauseEnd = OptionalInstant.NONE;
-    if (kind != Kind.EARLIER_RELEASE) {
-      plan(now, 0);
-    }
+    plan(now, 0);
   }
 
   /** Drops what the first read has found, and goes on from a cursor that has turned up. */
@@ -256,8 +234,7 @@ final class LogSource {
   void advance(LogReader.Local local, Relation who, boolean mayAsk, Instant now, Effects out) {
     relation = isMember() ? relation : who;
     if (phase instanceof Due) {
-      var read =
-          new LogRead(peer, kind, account.reached(), account.joinPosition(), config, local, now);
+      var read = new LogRead(peer, account.reached(), account.joinPosition(), config, local, now);
       phase = new Reading(read, new Idle());
       account.onReadBegun(now);
       fullRead.onReadBegun();
@@ -331,16 +308,14 @@ final class LogSource {
       }
       page.retried().ifPresentOrElse(it -> onRetried(it, page), () -> onComplete(page, now));
     }
-    if (kind == Kind.LOG) {
-      bodyRetries.extend(read, now, out);
-    }
+    bodyRetries.extend(read, now, out);
     return read.isFinished();
   }
 
   private void onComplete(ReadPage page, Instant now) {
     savePause = Duration.ZERO;
     account.onComplete(page, now);
-    if (kind == Kind.LOG && relation != Relation.TRANSIENT) {
+    if (relation != Relation.TRANSIENT) {
       bodyRetries.onPage(page);
     }
   }
@@ -384,9 +359,7 @@ final class LogSource {
     agreedRound = then instanceof Due ? agreedRound : 0;
     readAt = Optional.of(ended.startedAt());
     account.onFinished(ended);
-    if (kind == Kind.EARLIER_ARCHIVE) {
-      plan(now.plus(config.cursorExchangeInterval()), 0);
-    } else if (fullRead.isPending()) {
+    if (fullRead.isPending()) {
       plan(now, 0);
     }
   }
@@ -430,7 +403,7 @@ final class LogSource {
    * otherwise ask with a recent cursor for what this node has stored and forgotten meanwhile.
    */
   void onAdopted(LogPosition position, Instant now) {
-    if (kind == Kind.LOG && position.position() > account.reached().position()) {
+    if (position.position() > account.reached().position()) {
       account.jumpTo(position);
       restartRead(now);
     }
@@ -439,7 +412,7 @@ final class LogSource {
   /** Tells the neighbour the saved cursor, if it has moved. */
   void acknowledge(Effects out) {
     LogPosition saved = state.savedAt(peer);
-    if (isLinkedLog() && !saved.equals(acknowledged)) {
+    if (isLinked() && !saved.equals(acknowledged)) {
       acknowledged = saved;
       out.send(peer, new Frame.History.Ack(saved));
     }

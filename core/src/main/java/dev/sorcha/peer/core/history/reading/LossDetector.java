@@ -72,10 +72,7 @@ final class LossDetector {
     }
     Shortfall shortfall = oldest.get().account().shortfall().orElseThrow();
     List<LogSource> others =
-        sources.values().stream()
-            .filter(it ->
-                it != oldest.get() && it.isLinked() && it.kind() != LogSource.Kind.EARLIER_RELEASE)
-            .toList();
+        sources.values().stream().filter(it -> it != oldest.get() && it.isLinked()).toList();
     if (plannedFor.isBefore(shortfall.since())) {
       plannedFor = OptionalInstant.of(shortfall.since());
       others.forEach(source -> source.planWithCursors(now));
@@ -88,11 +85,8 @@ final class LossDetector {
     olderHubs.stream()
         .filter(it -> it.read().isEmpty() && state.hubs().isUpToDate(it.peer()))
         .forEach(it -> it.plan(now, 0));
-    // An earlier release offers its transactions by reconciliation, which also takes time.
     boolean areAllLinked =
-        state.cursors().neighbours().map(sources::get).allMatch(it -> it != null && it.isLinked())
-            && sources.values().stream()
-                .noneMatch(it -> it.kind() == LogSource.Kind.EARLIER_RELEASE);
+        state.cursors().neighbours().map(sources::get).allMatch(it -> it != null && it.isLinked());
     boolean areAllRead =
         oldest.get().read().isEmpty()
             && others.stream().allMatch(it -> it.isReadSince(shortfall.since()));

@@ -33,7 +33,7 @@ public final class ReadPage {
     REQUESTED,
     /** The body is on its way to the disk. */
     SAVING,
-    /** Gossip fetches it: it is long, was announced too, or comes from version 0.1.0. */
+    /** Gossip fetches it: it is long, or was announced too. */
     AWAITED,
     /** The neighbour's outbox is sending it. */
     DEFERRED
@@ -170,10 +170,9 @@ public final class ReadPage {
     return what.sizeBytes() > Frame.MAX_PUSHED_BYTES;
   }
 
-  /** Whether the neighbour sends a body on request; version 0.1.0 sends only old ones. */
+  /** Whether the neighbour sends a body on request, rather than in chunks. */
   boolean isServed(TxId id) {
-    Entry entry = Objects.requireNonNull(entries.get(id));
-    return entry.what.sizeBytes() <= Frame.MAX_WHOLE && (entry.isOld || details.isPresent());
+    return listed(id).sizeBytes() <= Frame.MAX_WHOLE;
   }
 
   /** Whether the read has left a body to gossip, rather than found it on its way anyway. */

@@ -202,7 +202,7 @@ public final class CatchUp {
     }
     if (config.membership().isLeaf()) {
       if (!knownPeers.isReadOnly(peer)) {
-        reader.onPeerUp(peer, true, directory.isArchive(peer), now);
+        reader.onPeerUp(peer, directory.isArchive(peer), now);
       }
       startTicking(out);
       return;
@@ -213,9 +213,9 @@ public final class CatchUp {
     if (knownPeers.isReadOnly(peer)) {
       reader.onPeerDown(peer, now, out);
     } else {
-      reader.onPeerUp(peer, true, directory.isArchive(peer), now);
+      reader.onPeerUp(peer, directory.isArchive(peer), now);
     }
-    reconcile.onPeerUp(peer, true, now, out);
+    reconcile.onPeerUp(peer, now, out);
     startTicking(out);
   }
 

@@ -41,11 +41,6 @@ final class HeldIds implements Held {
   /** The time of the oldest ID on disk at the start, if the store had forgotten older ones. */
   private Optional<Instant> storedSince = Optional.empty();
 
-  private long firstAfterHistory;
-
-  /** Whether the newest stored transaction is dated after the start, so that no age is known. */
-  private boolean wasClockSetBack;
-
   /** The end of the set at this moment. */
   private record Mark(long end, Instant at) {}
 
@@ -59,8 +54,7 @@ final class HeldIds implements Held {
 
   /** Begins after a restart. */
   void onStarted(StoredState.History stored, Instant now) {
-    firstAfterHistory = gossip.seen().first() + stored.old();
-    gossip.seen().offerFrom(firstAfterHistory);
+    gossip.seen().offerFrom(gossip.seen().first() + stored.old());
     storedSince = stored.remembersSince();
     long previous = gossip.seen().first() - 1;
     OptionalInstant previousAt = OptionalInstant.NONE;
@@ -75,7 +69,6 @@ final class HeldIds implements Held {
         previousAt = OptionalInstant.of(sample.at());
       }
     }
-    wasClockSetBack = previousAt.isAfter(now);
     times.add(end(), previousAt.orEpoch(), now);
   }
 
@@ -118,13 +111,6 @@ final class HeldIds implements Held {
         : storedSince.map(since -> Times.earlier(since, earliestArrival()));
   }
 
-  @Override
-  public Optional<OptionalInstant> noticesLossesSince() {
-    return wasClockSetBack
-        ? Optional.of(OptionalInstant.NONE)
-        : remembersSince().map(OptionalInstant::of);
-  }
-
   private long rememberedFrom() {
     return end() - gossip.seen().maxRemembered();
   }
@@ -141,18 +127,8 @@ final class HeldIds implements Held {
   }
 
   @Override
-  public Instant arrivalAt(long position) {
-    return times.earliestFrom(position);
-  }
-
-  @Override
   public long positionOf(TxId id) {
     return gossip.seen().numberOf(id);
-  }
-
-  @Override
-  public long firstAfterHistory() {
-    return Math.max(first(), firstAfterHistory);
   }
 
   @Override

@@ -163,7 +163,6 @@ public final class StoreResults {
             submissions.onFetchedByCall(from, id, now, out);
       }
     } else {
-      catchUp.reconcile().onPruned(id);
       outbox.custody().onDamaged(id, now, out);
     }
   }
@@ -179,7 +178,6 @@ public final class StoreResults {
   public void onContentsLoaded(Input.ContentsLoaded loaded, Instant now, Effects out) {
     large.server().onContentsLoaded(loaded.id(), loaded.manifest(), loaded.reader(), out);
     if (loaded.manifest().isEmpty()) {
-      catchUp.reconcile().onPruned(loaded.id());
       outbox.custody().onDamaged(loaded.id(), now, out);
     }
   }

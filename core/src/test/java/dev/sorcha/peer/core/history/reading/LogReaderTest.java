@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.sorcha.peer.core.ListedLog;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState;
+import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -494,10 +495,10 @@ final class LogReaderTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void whatAMemberStoredBeforeItsUpgradeIsNoLossIfItWasLinkedThen(boolean wasLinked) {
-    reader.onPeerUp(wasLinked ? HUB : OTHER, false, false, now);
     now = now.plus(Duration.ofDays(2));
-    pass(1);
-    reader.onPeerDown(HUB, now, out);
+    // Earlier versions saved such a cursor for a linked member that served no log.
+    Cursor untracked = Cursor.indirect(LogPosition.NONE, 0, OptionalInstant.of(now));
+    state.cursors().vouch(wasLinked ? HUB : OTHER, untracked);
 
     link(HUB);
     lastPage(
@@ -1018,7 +1019,7 @@ final class LogReaderTest {
   }
 
   private void link(PeerId peer) {
-    reader.onPeerUp(peer, true, false, now);
+    reader.onPeerUp(peer, false, now);
     endBatch();
   }
 

@@ -32,7 +32,6 @@ import dev.sorcha.peer.wire.link.Declined;
 import dev.sorcha.peer.wire.link.DialedBack;
 import dev.sorcha.peer.wire.link.Get;
 import dev.sorcha.peer.wire.link.Goodbye;
-import dev.sorcha.peer.wire.link.Hello;
 import dev.sorcha.peer.wire.link.LinkFrame;
 import dev.sorcha.peer.wire.link.NotFound;
 import dev.sorcha.peer.wire.link.Peers;
@@ -447,11 +446,7 @@ public final class LinkCodec {
           RECON_SETTLED,
           RECON_AGREE,
           RECON_REFUSED,
-          RECON_MEMORY,
-          RECON_SKIPPED,
-          RECON_EXPIRED,
-          ASK_ORDER,
-          ORDER ->
+          RECON_MEMORY ->
           ReconCodec.decode(message);
       case ASK_CONTENTS, CONTENTS, ASK_PIECES, PIECE, LACKS ->
           Optional.of(LargeCodec.decode(message));

@@ -5,22 +5,16 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Frame.Recon;
 import dev.sorcha.peer.core.boundary.Symbol;
-import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.wire.link.AskOrder;
 import dev.sorcha.peer.wire.link.LinkFrame;
-import dev.sorcha.peer.wire.link.Order;
 import dev.sorcha.peer.wire.link.ReconAgree;
-import dev.sorcha.peer.wire.link.ReconExpired;
 import dev.sorcha.peer.wire.link.ReconFound;
 import dev.sorcha.peer.wire.link.ReconMemory;
 import dev.sorcha.peer.wire.link.ReconMore;
 import dev.sorcha.peer.wire.link.ReconOpen;
 import dev.sorcha.peer.wire.link.ReconRefused;
 import dev.sorcha.peer.wire.link.ReconSettled;
-import dev.sorcha.peer.wire.link.ReconSkipped;
 import dev.sorcha.peer.wire.link.ReconSymbols;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,18 +23,21 @@ import java.util.Optional;
 /** Converts the frames of reconciliation to and from wire messages. */
 final class ReconCodec {
 
+  /** The only slice of a round. A node of 0.5.0 refuses a round that does not name it. */
+  private static final int ALL_IDS = 8;
+
   private ReconCodec() {}
 
   static void encode(Recon frame, LinkFrame.Builder out) {
     switch (frame) {
-      case Recon.Open(var round, var base, var key0, var key1, var slice, var size, var first) ->
+      case Recon.Open(var round, var base, var key0, var key1, var size, var first) ->
           out.setReconOpen(
               ReconOpen.newBuilder()
                   .setRound(round)
                   .setBase(base)
                   .setKey0(key0)
                   .setKey1(key1)
-                  .setSlice(slice)
+                  .setSlice(ALL_IDS)
                   .setSize(size)
                   .setFirst(bytes(List.of(first))));
       case Recon.Symbols(var round, var from, var symbols) ->
@@ -68,24 +65,6 @@ final class ReconCodec {
                   .setSince(millis(since))
                   .setNow(millis(now))
                   .setSamples(LinkCodec.digests(samples)));
-      case Recon.Expired(var entries) ->
-          out.setReconExpired(
-              ReconExpired.newBuilder()
-                  .setHashes(
-                      LinkCodec.digests(entries.stream().map(Recon.Expired.Entry::id).toList()))
-                  .addAllAges(entries.stream().map(it -> it.age().toMillis()).toList()));
-      case Recon.Skipped(var life, var before) ->
-          out.setReconSkipped(ReconSkipped.newBuilder().setLife(life).setBefore(before));
-      case Recon.AskOrder(var life, var after) ->
-          out.setAskOrder(AskOrder.newBuilder().setLife(life).setAfter(after));
-      case Recon.Order(var life, var entries, var next, var end) ->
-          out.setOrder(
-              Order.newBuilder()
-                  .setLife(life)
-                  .setHashes(HistoryCodec.hashes(entries))
-                  .addAllSizes(HistoryCodec.sizes(entries))
-                  .setNext(next)
-                  .setEnd(end));
     }
   }
 
@@ -159,34 +138,12 @@ final class ReconCodec {
                 Instant.ofEpochMilli(memory.getNow()),
                 LinkCodec.digests(memory.getSamples(), Recon.Memory.MAX_SAMPLES)));
       }
-      case RECON_EXPIRED -> Optional.of(expired(message.getReconExpired()));
-      case RECON_SKIPPED -> {
-        ReconSkipped skipped = message.getReconSkipped();
-        FieldRange.within("before", skipped.getBefore(), 0, Long.MAX_VALUE);
-        yield Optional.of(new Recon.Skipped(skipped.getLife(), skipped.getBefore()));
-      }
-      case ASK_ORDER -> {
-        AskOrder ask = message.getAskOrder();
-        FieldRange.within("after", ask.getAfter(), 0, Long.MAX_VALUE);
-        yield Optional.of(new Recon.AskOrder(ask.getLife(), ask.getAfter()));
-      }
-      case ORDER -> {
-        Order order = message.getOrder();
-        FieldRange.within("next", order.getNext(), 0, Long.MAX_VALUE);
-        FieldRange.within("end", order.getEnd(), 0, Long.MAX_VALUE);
-        yield Optional.of(
-            new Recon.Order(
-                order.getLife(),
-                LinkCodec.entries(order.getHashes(), order.getSizesList()),
-                order.getNext(),
-                order.getEnd()));
-      }
       default -> Optional.empty();
     };
   }
 
   private static Frame open(ReconOpen open) throws MalformedMessageException {
-    FieldRange.within("slice", open.getSlice(), 0, Recon.WHOLE);
+    FieldRange.within("slice", open.getSlice(), ALL_IDS, ALL_IDS);
     FieldRange.within("size", open.getSize(), 0, Integer.MAX_VALUE);
     if (open.getRound() == 0) {
       throw new MalformedMessageException("round: 0 (expected: any other)");
@@ -200,23 +157,8 @@ final class ReconCodec {
         open.getBase(),
         open.getKey0(),
         open.getKey1(),
-        open.getSlice(),
         open.getSize(),
         first.getFirst());
-  }
-
-  private static Frame expired(ReconExpired expired) throws MalformedMessageException {
-    List<TxId> ids = LinkCodec.digests(expired.getHashes(), Recon.Expired.MAX_ENTRIES);
-    if (expired.getAgesCount() != ids.size()) {
-      throw new MalformedMessageException(
-          "ages: " + expired.getAgesCount() + " (expected: " + ids.size() + ")");
-    }
-    List<Recon.Expired.Entry> entries = new ArrayList<>();
-    for (int i = 0; i < ids.size(); i++) {
-      FieldRange.within("age", expired.getAges(i), 0, Long.MAX_VALUE);
-      entries.add(new Recon.Expired.Entry(ids.get(i), Duration.ofMillis(expired.getAges(i))));
-    }
-    return new Recon.Expired(entries);
   }
 
   private static List<Symbol> symbols(ByteString bytes, int max) throws MalformedMessageException {

@@ -132,7 +132,7 @@ final class LinkCodecTest {
           new Frame.Trace.Told(ID, HopState.HELD, AT, AT.plusNanos(7_000), Optional.of(TARGET)),
           new Frame.Trace.Told(ID, HopState.HELD, Instant.EPOCH, AT, Optional.empty()),
           new Frame.Trace.Told(ID, HopState.LACKS, Instant.EPOCH, AT, Optional.empty()),
-          new Frame.Recon.Open(-1, 0, Long.MIN_VALUE, 7, Frame.Recon.WHOLE, 12, SYMBOL),
+          new Frame.Recon.Open(-1, 0, Long.MIN_VALUE, 7, 12, SYMBOL),
           new Frame.Recon.Symbols(1, 0, List.of()),
           new Frame.Recon.Symbols(1, 32, List.of(new Symbol(0, 0), SYMBOL)),
           new Frame.Recon.More(1, 64, Frame.Recon.MAX_SYMBOLS),
@@ -143,13 +143,8 @@ final class LinkCodecTest {
           new Frame.Recon.Refused(1, Frame.Recon.Refusal.BUSY),
           new Frame.Recon.Refused(1, Frame.Recon.Refusal.BASE),
           new Frame.Recon.Refused(1, Frame.Recon.Refusal.FAR),
-          new Frame.Recon.AskOrder(-1, Long.MAX_VALUE),
           new Frame.Recon.Memory(Instant.EPOCH, Instant.ofEpochMilli(Long.MAX_VALUE), List.of()),
-          new Frame.Recon.Memory(Instant.EPOCH, Instant.EPOCH, List.of(TxId.hash(new byte[1]))),
-          new Frame.Recon.Expired(
-              List.of(new Frame.Recon.Expired.Entry(TxId.hash(new byte[1]), Duration.ofDays(9)))),
-          new Frame.Recon.Skipped(-1, Long.MAX_VALUE),
-          new Frame.Recon.Order(1, List.of(new Announcement(ID, 0)), 1, 9));
+          new Frame.Recon.Memory(Instant.EPOCH, Instant.EPOCH, List.of(TxId.hash(new byte[1]))));
 
   /** Frames that only nodes of this program understand. */
   static final List<Frame> OURS_ALONE =
@@ -345,8 +340,7 @@ final class LinkCodecTest {
           new Frame.Large.Piece(ID, 0, Chunk.of(new byte[Chunk.SIZE + 1])),
           new Frame.Recon.Symbols(1, 0, Collections.nCopies(1_025, SYMBOL)),
           new Frame.Recon.More(1, 0, 1_025),
-          new Frame.Recon.Found(1, List.of(), Collections.nCopies(2_049, 1L), true, true),
-          new Frame.Recon.Order(1, Collections.nCopies(1_001, new Announcement(ID, 0)), 1, 9));
+          new Frame.Recon.Found(1, List.of(), Collections.nCopies(2_049, 1L), true, true));
 
   /** A newer version may permit more. */
   @ParameterizedTest
