@@ -122,13 +122,12 @@ export function invite(members: Member[], done: () => void): void {
   });
 }
 
-function show(guest: string, words: string, { invitation, uses, notUpgraded }: Invited): void {
+function show(guest: string, words: string, { invitation, uses }: Invited): void {
   confirm({
     title: `Invitation for ${guest}`,
     text: (
       <>
         <p>This page shows the line only once. Treat it like a password: the {whoJoins(uses, ` within ${words}`)}.</p>
-        {notUpgraded.length > 0 && <p class="warn-text">These members are not known to support leaves, and may need an upgrade: {notUpgraded.join(', ')}.</p>}
         <AsCommand command={invitation} label="Invitation" copy="Copy the invitation" elsewhere />
         <AsCommand command={`sorcha-peer run --join '${invitation}'`} label="On the machine of the new member" elsewhere />
       </>

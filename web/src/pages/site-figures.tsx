@@ -24,7 +24,7 @@ export function outboxText(summary: Summary): string {
 }
 
 export function trafficText({ traffic }: Summary): string {
-  return traffic ? `${bytes(traffic.sentBytes)} sent and ${bytes(traffic.receivedBytes)} received in the ${span(traffic.uptimeMillis)} after its start` : 'unknown; version 0.3.0 and earlier do not report it';
+  return traffic ? `${bytes(traffic.sentBytes)} sent and ${bytes(traffic.receivedBytes)} received in the ${span(traffic.uptimeMillis)} after its start` : 'unknown';
 }
 
 export const Unknown = () => <span class="muted">unknown</span>;

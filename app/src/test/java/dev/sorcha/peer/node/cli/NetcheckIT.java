@@ -132,8 +132,7 @@ final class NetcheckIT {
                 run -> run.out().contains("by REST on"));
 
     assertThat(told.exitCode()).isEqualTo(1);
-    assertThat(told.out())
-        .containsPattern("FIX +upgrade that peer .* or remove Communication.PreferredProtocol");
+    assertThat(told.out()).containsPattern("FIX +remove Communication.PreferredProtocol");
     assertThat(nodes.run("branch", "netcheck", "--timeout", "1").exitCode()).isEqualTo(1);
   }
 }

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.core.health;
 
-import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
 import java.util.ArrayList;
@@ -36,17 +35,13 @@ final class AdmissionRules {
       found.add(new Finding(FindingCode.NETWORK_OTHER, Text.plain(seen.otherNetwork())));
     }
     seen.refusal()
-        .filter(refusal -> !isByEarlierVersion(refusal, facts) || facts.status().answering() == 0)
         .map(refusal ->
             new Finding(
                 FindingCode.NETWORK_REFUSED,
                 Text.count(seen.refusedBy(), "peer")
                     + " refused this node in the last 15 min: "
                     + Wording.ofRefusal(Text.plain(refusal.detail())),
-                isByEarlierVersion(refusal, facts)
-                    ? "upgrade %s, because a leaf needs a hub of version 0.3.0 or later"
-                        .formatted(facts.names().label(refusal.peer()))
-                    : remedy(refusal, facts)))
+                remedy(refusal, facts)))
         .ifPresent(found::add);
     if (!seen.tooOld().isEmpty()) {
       found.add(tooOld(seen.tooOld(), facts));
@@ -63,11 +58,6 @@ final class AdmissionRules {
     return new Finding(
         FindingCode.PEER_TOO_OLD,
         "this node refused " + Text.count(peers.size(), "peer") + " in the last 15 min: " + named);
-  }
-
-  /** Earlier versions refuse every leaf's certificate, which matters only while it has no hub. */
-  private static boolean isByEarlierVersion(NodeEvent.Excluded refusal, Facts facts) {
-    return refusal.why() == Exclusion.WRONG_USAGE && facts.isLeaf();
   }
 
   /** A member whose key was replaced still exists, so an ordinary invitation does not help it. */

@@ -83,13 +83,9 @@ public record PeerRoute(
     if (streamsPreferred && !hasTriedStream) {
       return "run 'sorcha-peer netcheck' on that peer, which opens no stream";
     }
-    String remedy =
-        streamsPreferred
-            ? "let HTTP/2 connections through the firewall or proxy, or give that peer a wss://"
-                + " address"
-            : "remove Communication.PreferredProtocol, so that this node opens streams";
-    return path.equals("rest")
-        ? "upgrade that peer to version 0.5.0 or later, or " + remedy
-        : remedy;
+    return streamsPreferred
+        ? "let HTTP/2 connections through the firewall or proxy, or give that peer a wss://"
+            + " address"
+        : "remove Communication.PreferredProtocol, so that this node opens streams";
   }
 }

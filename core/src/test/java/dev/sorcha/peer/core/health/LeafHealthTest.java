@@ -2,9 +2,7 @@ package dev.sorcha.peer.core.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.NodeCondition;
-import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.Report;
@@ -158,20 +156,6 @@ final class LeafHealthTest {
 
     assertThat(CatchUpRules.of(world.facts()).getFirst().cause())
         .startsWith(world.facts().names().label(SHOP));
-  }
-
-  @Test
-  void refusalByAnEarlierVersionMattersOnlyToALeafWithoutAHub() {
-    world.refusedBy = 1;
-    world.refusal = Optional.of(new NodeEvent.Excluded(HUB, true, Exclusion.WRONG_USAGE, "usage"));
-    assertThat(AdmissionRules.of(world.facts())).as("at a full member").hasSize(1);
-
-    world.isLeaf();
-    assertThat(AdmissionRules.of(world.facts())).isEmpty();
-
-    world.nobodyAnswers();
-    assertThat(AdmissionRules.of(world.facts()).getFirst().remedy())
-        .startsWith("upgrade " + world.facts().names().label(HUB));
   }
 
   @Test

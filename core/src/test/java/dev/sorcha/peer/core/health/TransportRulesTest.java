@@ -38,8 +38,7 @@ final class TransportRulesTest {
 
   @Test
   void streamsThatFailOnTheWayAreBlamedOnTheFirewall() {
-    assertThat(findings(World.peer(0, "rest", BLOCKED)).getFirst().remedy())
-        .contains("upgrade that peer", "firewall");
+    assertThat(findings(World.peer(0, "rest", BLOCKED)).getFirst().remedy()).contains("firewall");
   }
 
   @Test

@@ -7,7 +7,6 @@ import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +43,7 @@ final class RecentRefusals {
    * @param removed the authority's removal of this node
    * @param otherNetwork the newest peer of another network, or empty
    * @param refusedBy number of peers that refused this node for another reason
-   * @param refusal the newest of these refusals, preferring those that are not about usage
+   * @param refusal the newest of these refusals
    */
   record Summary(
       Optional<Removal> removed,
@@ -105,8 +104,6 @@ final class RecentRefusals {
     List<Refusal> others =
         refusals.values().stream()
             .filter(one -> one.event().byPeer() && !one.isAboutNetworks())
-            // A leaf expects this reason from earlier versions, so it must hide no other.
-            .sorted(Comparator.comparing(one -> one.event().why() != Exclusion.WRONG_USAGE))
             .toList();
     return new Summary(
         removed,

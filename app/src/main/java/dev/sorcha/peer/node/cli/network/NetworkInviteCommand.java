@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -128,14 +127,6 @@ final class NetworkInviteCommand extends AuthorityCommand {
               "this authority was restored from a backup, so names given after the backup may be"
                   + " unknown to it; before you pass this invitation on, make sure that no machine"
                   + " has its name, because both would get the same topics");
-    }
-    List<String> notUpgraded = response.value().notUpgraded();
-    if (!notUpgraded.isEmpty()) {
-      console()
-          .say(
-              "members before version 0.3.0 refuse leaves and hide their messages; these are not"
-                  + " known to be upgraded: "
-                  + notUpgraded.stream().map(Cells::text).collect(Collectors.joining(", ")));
     }
     return ExitCode.OK;
   }

@@ -56,7 +56,6 @@ public final class InvitationJson {
   /**
    * A new invitation.
    *
-   * @param notUpgraded for leaves, the names of the members that are not known to support them
    * @param restoredAt when the authority was restored from a backup, in Unix milliseconds, if it
    *     may not know the names that it gave after that backup; otherwise null
    */
@@ -67,7 +66,6 @@ public final class InvitationJson {
       long seconds,
       String invitation,
       int uses,
-      List<String> notUpgraded,
       @Nullable Long restoredAt) {
 
     /** Converts a date of the wall clock for {@code restoredAt}. */

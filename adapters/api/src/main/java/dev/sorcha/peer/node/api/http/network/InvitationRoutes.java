@@ -3,24 +3,18 @@ package dev.sorcha.peer.node.api.http.network;
 import static dev.sorcha.peer.node.api.http.network.NetworkRequests.bad;
 import static dev.sorcha.peer.node.api.http.network.NetworkRequests.orRefuse;
 
-import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.httpserver.HttpListener;
 import dev.sorcha.peer.node.api.httpserver.JsonBody;
 import dev.sorcha.peer.node.api.model.InvitationJson;
 import dev.sorcha.peer.node.api.service.admin.Admin;
-import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
 import dev.sorcha.peer.node.facts.InvitationStatus;
 import dev.sorcha.peer.node.facts.Member;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Routes that list, make and withdraw the invitations of a private network. */
 public final class InvitationRoutes {
@@ -28,14 +22,10 @@ public final class InvitationRoutes {
   private static final Duration MAX_VALIDITY = Duration.ofDays(30);
   private static final Duration DEFAULT_VALIDITY = Duration.ofHours(1);
 
-  private static final Pattern VERSION_WITHOUT_LEAVES = Pattern.compile("0\\.[0-2]\\..*");
-
   private final Admin admin;
-  private final NodeMonitor monitor;
 
   public InvitationRoutes(Services services) {
     this.admin = services.admin();
-    this.monitor = services.monitor();
   }
 
   public void list(Context ctx) {
@@ -87,10 +77,9 @@ public final class InvitationRoutes {
           ctx,
           200,
           new InvitationJson.Invited(
-              "invitation/v1", made.name(), made.role(), seconds, made.line(), 1, List.of(), null));
+              "invitation/v1", made.name(), made.role(), seconds, made.line(), 1, null));
       return;
     }
-    List<String> notUpgraded = isLeaf ? notUpgraded() : List.of();
     Long restoredAt = InvitationJson.Invited.millis(admin.network().recentRestore());
     String line =
         orRefuse(() ->
@@ -102,23 +91,7 @@ public final class InvitationRoutes {
     HttpListener.json(
         ctx,
         200,
-        new InvitationJson.Invited(
-            "invitation/v1", name, role, seconds, line, uses, notUpgraded, restoredAt));
-  }
-
-  /** A member's version is known only from its summary. */
-  private List<String> notUpgraded() {
-    Set<PeerId> upgraded = new HashSet<>(Set.of(monitor.facts().id()));
-    for (SharedSummary.Aged aged : admin.summaries().all()) {
-      if (!VERSION_WITHOUT_LEAVES.matcher(aged.shared().summary().version()).matches()) {
-        upgraded.add(aged.shared().id());
-      }
-    }
-    return admin.network().members().stream()
-        .filter(
-            row -> row.removed().isEmpty() && row.leaf().isEmpty() && !upgraded.contains(row.id()))
-        .map(row -> row.member().name())
-        .toList();
+        new InvitationJson.Invited("invitation/v1", name, role, seconds, line, uses, restoredAt));
   }
 
   private static int positive(JsonBody body, String member, long byDefault, long max) {
