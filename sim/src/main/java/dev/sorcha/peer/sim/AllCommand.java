@@ -1,6 +1,5 @@
 package dev.sorcha.peer.sim;
 
-import dev.sorcha.peer.sim.spread.Picture;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -50,18 +49,10 @@ final class AllCommand implements Callable<Integer> {
   private String only = "";
 
   @Option(
-      names = "--picture",
-      paramLabel = "FILE",
-      description = "Draws the spreading of all runs with --scenario, as SVG.")
-  private Optional<Path> picture = Optional.empty();
-
-  @Option(
       names = "--page",
       paramLabel = "FILE",
       description = "Writes the results as Markdown, with the lines that begin with > as its text.")
   private Optional<Path> page = Optional.empty();
-
-  private final List<Picture.Curve> curves = new ArrayList<>();
 
   @Override
   public Integer call() throws IOException {
@@ -80,8 +71,7 @@ final class AllCommand implements Callable<Integer> {
         continue;
       }
       long begin = System.nanoTime();
-      List<Map<String, Double>> runs =
-          aim.commandLines().stream().map(options -> run(aim, options)).toList();
+      List<Map<String, Double>> runs = aim.commandLines().stream().map(this::run).toList();
       out.println(aim.row(runs, (System.nanoTime() - begin) / 1_000_000));
       out.flush();
       results.addResult(aim, runs);
@@ -90,7 +80,6 @@ final class AllCommand implements Callable<Integer> {
     if (page.isPresent()) {
       Files.writeString(page.get(), results.finish());
     }
-    picture.ifPresent(path -> Picture.write(curves, path));
     return reached ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
   }
 
@@ -107,7 +96,7 @@ final class AllCommand implements Callable<Integer> {
   }
 
   /** The figures of the report by their names in JSON; none if there was no report. */
-  private Map<String, Double> run(Aim aim, List<String> options) {
+  private Map<String, Double> run(List<String> options) {
     List<String> arguments = new ArrayList<>(options);
     arguments.addAll(List.of("--output", "json"));
     StringWriter report = new StringWriter();
@@ -117,12 +106,7 @@ final class AllCommand implements Callable<Integer> {
         .execute(arguments.toArray(String[]::new));
     Map<String, Double> figures = new LinkedHashMap<>();
     if (!report.toString().isBlank()) {
-      JsonNode line = JsonMapper.shared().readTree(report.toString());
-      collect(line, figures);
-      List<Double> ms = line.path("curveMs").valueStream().map(JsonNode::doubleValue).toList();
-      if (!ms.isEmpty()) {
-        curves.add(new Picture.Curve(aim.title(), ms));
-      }
+      collect(JsonMapper.shared().readTree(report.toString()), figures);
     }
     return figures;
   }

@@ -2,14 +2,8 @@ package dev.sorcha.peer.sim;
 
 import dev.sorcha.peer.sim.scenario.Scenario;
 import dev.sorcha.peer.sim.scenario.Simulation;
-import dev.sorcha.peer.sim.spread.Picture;
-import dev.sorcha.peer.sim.spread.SpreadReport;
-import dev.sorcha.peer.sim.spread.SpreadScenario;
 import dev.sorcha.peer.sim.world.Sabotage;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -103,51 +97,6 @@ final class SimulateCommand implements Callable<Integer> {
       description = "Hostile nodes that announce and serve wrong bytes (${DEFAULT-VALUE}).")
   private int forgers;
 
-  @Option(
-      names = "--scenario",
-      paramLabel = "spread|dead|silent|siege|nat",
-      description = {
-        "Simulates only spreading, over fixed links, in networks of up to 200,000 nodes.",
-        "spread: no faults; dead: a fifth of the nodes is dead; silent: three of ten nodes",
-        "announce and never serve; siege: nine of ten peers of a node do so; nat: nine of ten",
-        "nodes are behind NAT."
-      })
-  private Optional<SpreadScenario.Kind> kind = Optional.empty();
-
-  @Option(
-      names = "--protocol",
-      paramLabel = "ours|gossipsub|seed|push3",
-      defaultValue = "ours",
-      description = "Gossip protocol of a scenario (${DEFAULT-VALUE}).")
-  private SpreadScenario.Protocol protocol = SpreadScenario.Protocol.OURS;
-
-  @Option(
-      names = "--links",
-      paramLabel = "near|random",
-      defaultValue = "near",
-      description = "near: half of the links of a scenario are near ones (${DEFAULT-VALUE}).")
-  private SpreadScenario.Links links = SpreadScenario.Links.NEAR;
-
-  @Option(
-      names = "--warmup",
-      paramLabel = "N",
-      defaultValue = "64",
-      description = "Transactions of a scenario before the measured ones (${DEFAULT-VALUE}).")
-  private int warmup;
-
-  @Option(
-      names = "--bandwidth",
-      paramLabel = "MBIT",
-      defaultValue = "0",
-      description = "Bandwidth per node of a scenario; 0 is unlimited (${DEFAULT-VALUE}).")
-  private double bandwidth;
-
-  @Option(
-      names = "--picture",
-      paramLabel = "FILE",
-      description = "Draws the spreading of a scenario over time, as SVG.")
-  private Optional<Path> picture = Optional.empty();
-
   @Mixin private SimulationOptions run = new SimulationOptions();
 
   /** The command line for this command. */
@@ -161,23 +110,9 @@ final class SimulateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     return run.run(() -> {
-      if (kind.isPresent()) {
-        SpreadScenario scenario = spread(kind.get());
-        picture.ifPresent(Picture::check);
-        return progress -> {
-          SpreadReport report = scenario.run(progress);
-          picture.ifPresent(file -> Picture.write(List.of(report.curve()), file));
-          return report;
-        };
-      }
       Scenario scenario = scenario();
       return progress -> new Simulation(scenario, Sabotage.NONE, progress).run();
     });
-  }
-
-  private SpreadScenario spread(SpreadScenario.Kind what) {
-    return new SpreadScenario(
-        what, protocol, links, nodes, run.seed(), transactions, warmup, size, bandwidth);
   }
 
   private Scenario scenario() {

@@ -3,7 +3,6 @@
  *
  * <pre>
  *   commands ─► scenario ─► hostile ─► world ─► core
- *          └──► spread ─────────────────┘
  * </pre>
  */
 @NullMarked

@@ -38,26 +38,24 @@ class AllCommandTest {
         scenarios(
             "# two of them",
             "",
-            "two nodes | coverage = 1; last <= 77 | --scenario spread --nodes 2 --warmup 0",
+            "two nodes | coverage = 1; last <= 77 | --nodes 2",
             "lost ones | coverage = 1; ms, p99 | lost --nodes 4 --percent 5 --transactions 2");
-    Path picture = folder.resolve("spread.svg");
 
-    assertThat(run("all", file, "--picture", picture.toString())).isZero();
+    assertThat(run("all", file)).isZero();
     assertThat(out.toString().lines().skip(2))
         .satisfiesExactly(
             row ->
                 assertThat(row)
                     .startsWith("| two nodes | coverage 1 (= 1); last ")
-                    .contains("(<= 77) | reached | `--scenario spread --nodes 2 --warmup 0` |"),
+                    .contains("(<= 77) | reached | `--nodes 2` |"),
             row -> assertThat(row).startsWith("| lost ones | coverage 1 (= 1); ms, p99 "));
-    assertThat(picture).content().contains("two nodes").doesNotContain("lost ones");
   }
 
   @Test
   void marksFiguresOutsideTheirBounds() throws IOException {
     String file =
         scenarios(
-            "too fast | p99 <= 1 | --scenario spread --nodes 30 --warmup 0 --transactions 1",
+            "too fast | p99 <= 1 | --nodes 30 --transactions 1",
             "another | coverage = 1 | --nodes 2");
 
     assertThat(run("all", file, "--only", "too fast")).isEqualTo(1);
@@ -72,7 +70,7 @@ class AllCommandTest {
             "= coverage | share delivered",
             "> # Results",
             "",
-            "two nodes | coverage | --scenario spread --nodes 2 --warmup 0");
+            "two nodes | coverage | --nodes 2");
     Path page = folder.resolve("results.md");
 
     assertThat(run("all", file, "--page", page.toString())).isZero();
@@ -82,7 +80,7 @@ class AllCommandTest {
             "",
             "| scenario | share delivered | options |",
             "|---|--:|---|",
-            "| two nodes | 1 | `--scenario spread --nodes 2 --warmup 0` |");
+            "| two nodes | 1 | `--nodes 2` |");
   }
 
   @Test

@@ -42,6 +42,17 @@ class FaultsTest {
         });
   }
 
+  /** The longest line takes 73 ms, plus jitter and processing. */
+  @Test
+  void calmSmallNetworkNeedsOneHopAndOneCopy() {
+    for (int nodes : new int[] {2, 7, 12}) {
+      SimulationReport report = Runs.complete(Runs.calm(nodes, 7));
+
+      assertThat(report.latencies().last()).isLessThan(77);
+      assertThat(report.payloadCopies()).isLessThan(1);
+    }
+  }
+
   /** With only two nodes, no other peer can repeat a lost request or announcement. */
   @Test
   void reachesTheOtherOfTwoNodes() {
