@@ -20,15 +20,4 @@ public record SubscriberStatus(
     boolean streaming,
     int workers,
     boolean suspended,
-    Optional<Gap> pendingGap) {
-  /** Creates a status without a pending gap. */
-  public SubscriberStatus(
-      String name,
-      long acknowledged,
-      long behind,
-      boolean streaming,
-      int workers,
-      boolean suspended) {
-    this(name, acknowledged, behind, streaming, workers, suspended, Optional.empty());
-  }
-}
+    Optional<Gap> pendingGap) {}

@@ -48,7 +48,9 @@ final class SummaryGuardsTest {
         "healthy",
         List.of(),
         List.of(),
-        new NodeSummary.Figures(0, 0, 1, 2, 0, 0));
+        new NodeSummary.Figures(0, 0, 1, 2, 0, 0, Optional.empty()),
+        List.of(),
+        0);
   }
 
   private static SharedSummary.Aged entry(PeerId id, int edition, String name) {

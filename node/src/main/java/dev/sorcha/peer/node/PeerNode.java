@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  * <p>An application should start an {@link dev.sorcha.peer.node.embed.EmbeddedNode} instead, and
  * use it through {@link Peer}.
  */
-public final class PeerNode implements AutoCloseable, EarlierSignatures {
+public final class PeerNode implements AutoCloseable {
 
   /** Version in the node's hello and in {@code status}. */
   public static final String VERSION = Version.CURRENT;
@@ -92,18 +92,6 @@ public final class PeerNode implements AutoCloseable, EarlierSignatures {
     return new Assembly(settings, log, Environment.ofProcess(wire)).start();
   }
 
-  /**
-   * Starts a node with a network layer that implements the earlier name of {@link Wire}.
-   *
-   * @throws StartException if the start fails, with the reason and the remedy
-   */
-  public static PeerNode start(
-      NodeSettings settings, StartupLog log, dev.sorcha.peer.node.grpc.Wire wire)
-      throws StartException {
-    Wire current = wire::dialled;
-    return start(settings, log, current);
-  }
-
   /** Returns the node's ID. */
   public PeerId id() {
     return parts.setup().identity().id();
@@ -145,7 +133,6 @@ public final class PeerNode implements AutoCloseable, EarlierSignatures {
   }
 
   /** Returns the traffic of the peer port. */
-  @Override
   public Traffic traffic() {
     return parts.network().port().traffic();
   }

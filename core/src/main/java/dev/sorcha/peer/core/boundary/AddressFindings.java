@@ -19,9 +19,6 @@ public record AddressFindings(
   /** Interfaces or servers per answer. */
   public static final int MAX = 32;
 
-  /** The released name of {@link #MAX}. */
-  public static final int MOST = MAX;
-
   public AddressFindings {
     found = List.copyOf(found.subList(0, Math.min(MAX, found.size())));
     failures = List.copyOf(failures.subList(0, Math.min(MAX, failures.size())));

@@ -28,30 +28,11 @@ public record Ban(
   /** Limit for the characters of a reason. A guess. */
   public static final int MAX_REASON = 200;
 
-  /** The released name of {@link #MAX_REASON}. */
-  public static final int MOST_REASON = MAX_REASON;
-
   public Ban {
     if (reason.length() > MAX_REASON) {
       throw new IllegalArgumentException(
           "reason: " + reason.length() + " characters (expected: <= " + MAX_REASON + ")");
     }
-  }
-
-  /** A ban of one peer by an operator, or the node's own first ban of it. */
-  public Ban(
-      PeerId peer,
-      Optional<PeerAddress> address,
-      String reason,
-      Instant since,
-      Optional<Instant> until,
-      boolean byOperator) {
-    this(peer, address, reason, since, until, byOperator ? 0 : 1, Optional.empty());
-  }
-
-  /** The earlier name of {@link #isByOperator}. */
-  public boolean byOperator() {
-    return isByOperator();
   }
 
   /** A ban by an operator. */

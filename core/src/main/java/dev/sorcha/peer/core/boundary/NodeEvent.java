@@ -253,13 +253,7 @@ public sealed interface NodeEvent {
   record ScoreChanged(PeerId peer, int score, String cause) implements NodeEvent {}
 
   /** A peer was banned for protocol violations. */
-  record Banned(PeerId peer, Duration time, String reason) implements NodeEvent {
-
-    /** A ban without a reason. */
-    public Banned(PeerId peer, Duration time) {
-      this(peer, time, "");
-    }
-  }
+  record Banned(PeerId peer, Duration time, String reason) implements NodeEvent {}
 
   /** An operator banned a peer; permanently if no time is given. */
   record BannedByOperator(PeerId peer, Optional<Duration> time, String reason)

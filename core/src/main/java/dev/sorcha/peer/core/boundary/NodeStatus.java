@@ -51,96 +51,6 @@ public record NodeStatus(
     leaves = List.copyOf(leaves);
   }
 
-  /** The state of a node without leaves. */
-  public NodeStatus(
-      PeerId self,
-      NetworkState state,
-      String reason,
-      Queue queue,
-      int pulling,
-      int seen,
-      Network network,
-      Discovery discovery,
-      List<PeerView> peers,
-      Map<PeerId, List<Limit>> limited,
-      List<Usage> usages,
-      History history,
-      CatchingUp catchingUp) {
-    this(
-        self,
-        state,
-        reason,
-        queue,
-        pulling,
-        seen,
-        network,
-        discovery,
-        peers,
-        limited,
-        usages,
-        history,
-        catchingUp,
-        List.of());
-  }
-
-  /** The state of a node that has no cursors. */
-  public NodeStatus(
-      PeerId self,
-      NetworkState state,
-      String reason,
-      Queue queue,
-      int pulling,
-      int seen,
-      Network network,
-      Discovery discovery,
-      List<PeerView> peers,
-      Map<PeerId, List<Limit>> limited,
-      List<Usage> usages,
-      History history) {
-    this(
-        self,
-        state,
-        reason,
-        queue,
-        pulling,
-        seen,
-        network,
-        discovery,
-        peers,
-        limited,
-        usages,
-        history,
-        CatchingUp.NONE);
-  }
-
-  /** The state of a node that neither fetches nor serves the history. */
-  public NodeStatus(
-      PeerId self,
-      NetworkState state,
-      String reason,
-      Queue queue,
-      int pulling,
-      int seen,
-      Network network,
-      Discovery discovery,
-      List<PeerView> peers,
-      Map<PeerId, List<Limit>> limited,
-      List<Usage> usages) {
-    this(
-        self,
-        state,
-        reason,
-        queue,
-        pulling,
-        seen,
-        network,
-        discovery,
-        peers,
-        limited,
-        usages,
-        History.NONE);
-  }
-
   /** The state of a node whose peers keep their limits. */
   public NodeStatus(
       PeerId self,
@@ -163,6 +73,9 @@ public record NodeStatus(
         discovery,
         peers,
         Collections.emptyMap(),
+        List.of(),
+        History.NONE,
+        CatchingUp.NONE,
         List.of());
   }
 
@@ -336,18 +249,6 @@ public record NodeStatus(
       unserved = Collections.unmodifiableMap(new LinkedHashMap<>(unserved));
     }
 
-    /** The status of a node that has not read the linked logs. */
-    public CatchingUp(
-        Optional<Backlog> backlog,
-        Map<PeerId, Long> readers,
-        List<CatchUpState.RecordedLoss> losses,
-        NodeCondition condition,
-        Map<PeerId, NodeCondition> staleHubs,
-        Map<PeerId, Integer> unserved,
-        int pullingFromLeaves) {
-      this(backlog, readers, losses, condition, staleHubs, unserved, pullingFromLeaves, false);
-    }
-
     /** The status of a node that is current, as are its hubs. */
     public CatchingUp(
         Optional<Backlog> backlog,
@@ -360,7 +261,8 @@ public record NodeStatus(
           NodeCondition.CURRENT,
           Collections.emptyMap(),
           Collections.emptyMap(),
-          0);
+          0,
+          false);
     }
 
     /** The same status with these conditions. */
@@ -828,36 +730,6 @@ public record NodeStatus(
               Optional.empty()));
     }
 
-    /** A peer to which no transport was tried. */
-    public PeerView(
-        PeerInfo info,
-        String path,
-        boolean bootstrap,
-        boolean tried,
-        String source,
-        Instant firstSeen,
-        Optional<Instant> lastSeen,
-        Optional<Instant> reachedAt,
-        Optional<Duration> roundTrip,
-        int failures,
-        String lastFailure,
-        Optional<Instant> nextCheck) {
-      this(
-          info,
-          path,
-          bootstrap,
-          tried,
-          source,
-          firstSeen,
-          lastSeen,
-          reachedAt,
-          roundTrip,
-          failures,
-          lastFailure,
-          nextCheck,
-          List.of());
-    }
-
     /** A copy with the transports that were tried, and the score. */
     public PeerView with(List<Way> tries, int points) {
       return with(tries, points, connection);
@@ -882,11 +754,6 @@ public record NodeStatus(
           signs,
           points,
           current);
-    }
-
-    /** A copy with the transports that were tried. */
-    public PeerView withWays(List<Way> tries) {
-      return with(tries, score);
     }
 
     /** Whether the peer shows signs of life. */

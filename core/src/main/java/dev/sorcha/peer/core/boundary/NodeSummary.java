@@ -53,57 +53,6 @@ public record NodeSummary(
     lags = lags.stream().limit(MAX_LAGS).toList();
   }
 
-  /** The summary of a node whose size limit is unknown. */
-  public NodeSummary(
-      String name,
-      String version,
-      boolean readOnly,
-      boolean archive,
-      Instant certificateUntil,
-      String health,
-      List<Problem> findings,
-      List<String> stuckSubscribers,
-      Figures figures,
-      List<Lag> lags) {
-    this(
-        name,
-        version,
-        readOnly,
-        archive,
-        certificateUntil,
-        health,
-        findings,
-        stuckSubscribers,
-        figures,
-        lags,
-        0);
-  }
-
-  /** The summary of a node whose log no absent member reads. */
-  public NodeSummary(
-      String name,
-      String version,
-      boolean readOnly,
-      boolean archive,
-      Instant certificateUntil,
-      String health,
-      List<Problem> findings,
-      List<String> stuckSubscribers,
-      Figures figures) {
-    this(
-        name,
-        version,
-        readOnly,
-        archive,
-        certificateUntil,
-        health,
-        findings,
-        stuckSubscribers,
-        figures,
-        List.of(),
-        0);
-  }
-
   /**
    * The number of records after a member's cursor.
    *
@@ -152,24 +101,6 @@ public record NodeSummary(
       diskTotalBytes = Math.clamp(diskTotalBytes, 0, MAX);
       behind = Math.clamp(behind, 0, MAX);
       historyRemaining = Math.clamp(historyRemaining, 0, MAX);
-    }
-
-    /** The figures of a node that does not report its traffic. */
-    public Figures(
-        long outbox,
-        long deadLetters,
-        long diskFreeBytes,
-        long diskTotalBytes,
-        long behind,
-        long historyRemaining) {
-      this(
-          outbox,
-          deadLetters,
-          diskFreeBytes,
-          diskTotalBytes,
-          behind,
-          historyRemaining,
-          Optional.empty());
     }
   }
 

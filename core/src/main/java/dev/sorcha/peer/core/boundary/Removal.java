@@ -20,9 +20,6 @@ public record Removal(PeerId peer, String name, String reason, Instant at, Strin
   /** Limit for the characters of a reason. A guess. */
   public static final int MAX_REASON = 200;
 
-  /** The released name of {@link #MAX_REASON}. */
-  public static final int MOST_REASON = MAX_REASON;
-
   private static final String REPLACED = "replaced by ";
 
   /** A refusal may have been cut off within the successor's ID. */

@@ -133,51 +133,8 @@ public record GossipConfig(
         0);
   }
 
-  /** Settings of a node that announces transactions. */
-  public GossipConfig(
-      int fanout,
-      int rounds,
-      Duration roundInterval,
-      int maxTransactionBytes,
-      long poolBytes,
-      int seenCapacity,
-      Duration pullTimeout,
-      int announcedPerPeer,
-      int announcedTotal,
-      int inFlightPerPeer,
-      int inFlightTotal,
-      int announcersKept,
-      Duration announcedTtl,
-      int recentOnLinkUp,
-      PushConfig push,
-      boolean obeysVerdicts) {
-    this(
-        fanout,
-        rounds,
-        roundInterval,
-        maxTransactionBytes,
-        poolBytes,
-        seenCapacity,
-        pullTimeout,
-        announcedPerPeer,
-        announcedTotal,
-        inFlightPerPeer,
-        inFlightTotal,
-        announcersKept,
-        announcedTtl,
-        recentOnLinkUp,
-        push,
-        obeysVerdicts,
-        true);
-  }
-
   /** Returns a copy with this fan-out and number of rounds. */
   public GossipConfig withFanout(int newFanout, int newRounds) {
     return withFanout(newFanout).withRounds(newRounds);
-  }
-
-  /** Returns a copy that obeys or ignores the verdicts of subscribers. */
-  public GossipConfig withVerdicts(boolean obeys) {
-    return withObeysVerdicts(obeys);
   }
 }

@@ -23,13 +23,4 @@ public record GuardConfig(Duration ban, Duration longestBan, Duration memory, in
     Check.positive("memory", memory);
     Check.atLeast("maxRecords", maxRecords, 1);
   }
-
-  /** Settings with the default growth of bans and the default memory of offences. */
-  public GuardConfig(Duration ban, int maxRecords) {
-    this(
-        ban,
-        ban.compareTo(DEFAULT.longestBan) > 0 ? ban : DEFAULT.longestBan,
-        DEFAULT.memory,
-        maxRecords);
-  }
 }

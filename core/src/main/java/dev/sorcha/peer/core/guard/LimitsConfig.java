@@ -42,9 +42,6 @@ public record LimitsConfig(
    */
   public static final long MIN_BYTES = 4 << 20;
 
-  /** The released name of {@link #MIN_BYTES}. */
-  public static final long LEAST_BYTES = MIN_BYTES;
-
   /** The defaults. */
   public static final LimitsConfig DEFAULT =
       new LimitsConfig(

@@ -12,8 +12,6 @@ import java.time.Duration;
  *     PreferredProtocol)
  * @param climbInterval pause before better transports are tried again; default 10 min, with a fifth
  *     more or less
- * @param proxied ignored, because every transport uses the proxy; it remains for programs that were
- *     written against 0.1.0
  * @param retryDelay pause before an unanswered registration or notification is repeated; default 5
  *     s (the original's RetryDelaySeconds), doubling, with a fifth more or less
  * @param maxRetries limit of these repetitions; default 3 (the original's)
@@ -24,7 +22,6 @@ import java.time.Duration;
 public record LadderConfig(
     Protocol preferred,
     Duration climbInterval,
-    boolean proxied,
     Duration retryDelay,
     int maxRetries,
     int breakerThreshold,
@@ -36,7 +33,6 @@ public record LadderConfig(
       new LadderConfig(
           Protocol.GRPC_STREAM,
           Duration.ofMinutes(10),
-          false,
           Duration.ofSeconds(5),
           3,
           5,

@@ -138,46 +138,7 @@ public record MembershipConfig(
         departedFor,
         maxDeparted,
         REDIAL_INTERVAL,
-        false);
-  }
-
-  /** The settings of a node that is not a leaf. */
-  public MembershipConfig(
-      int maxPeers,
-      int minHealthyPeers,
-      Duration refreshInterval,
-      Duration peerTimeout,
-      int failureThreshold,
-      int maxConcurrentDiscoveries,
-      Duration firstDiscovery,
-      Duration feelerInterval,
-      Duration bootstrapRetryFirst,
-      Duration bootstrapRetryMax,
-      Duration backoffFirst,
-      Duration backoffMax,
-      Duration turnedAwayPause,
-      Duration departedFor,
-      int maxDeparted,
-      Duration redialInterval,
-      boolean metered) {
-    this(
-        maxPeers,
-        minHealthyPeers,
-        refreshInterval,
-        peerTimeout,
-        failureThreshold,
-        maxConcurrentDiscoveries,
-        firstDiscovery,
-        feelerInterval,
-        bootstrapRetryFirst,
-        bootstrapRetryMax,
-        backoffFirst,
-        backoffMax,
-        turnedAwayPause,
-        departedFor,
-        maxDeparted,
-        redialInterval,
-        metered,
+        false,
         false,
         false);
   }

@@ -146,19 +146,9 @@ public record OutboxConfig(
     return limit + Math.min(limit / RESERVE_FRACTION, Long.MAX_VALUE - limit);
   }
 
-  /** Returns a copy with these limits for dead letters. */
-  public OutboxConfig withDead(int entries, long bytes) {
-    return withMaxDead(entries).withMaxDeadBytes(bytes);
-  }
-
   /** Returns a copy with these limits for entries in flight. */
   public OutboxConfig withWindow(int entries, long bytes) {
     return withMaxInFlight(entries).withMaxInFlightBytes(bytes);
-  }
-
-  /** Returns a copy with this duration of an attempt and these pauses between attempts. */
-  public OutboxConfig withPace(Duration time, List<Duration> between) {
-    return withAttemptTime(time).withPauses(between);
   }
 
   /**

@@ -20,7 +20,6 @@ import java.time.Duration;
  * @param maxSymbols limit for coded symbols per round; default 2,048, which decode about 1,450
  *     differences
  * @param maxServed limit for rounds begun by peers; default 16, of 1 MB each at most
- * @param maxReading has no effect since version 0.2.0, which reads one log at a time
  * @param announces whether the node names transactions that a peer lacks; false for a read-only one
  */
 @RecordBuilder
@@ -33,7 +32,6 @@ public record ReconcileConfig(
     int window,
     int maxSymbols,
     int maxServed,
-    int maxReading,
     boolean announces)
     implements ReconcileConfigBuilder.With {
 
@@ -48,7 +46,6 @@ public record ReconcileConfig(
           32_768,
           2_048,
           16,
-          6,
           true);
 
   public ReconcileConfig {
@@ -62,6 +59,5 @@ public record ReconcileConfig(
     Check.atLeast("window", window, 1);
     Check.atLeast("maxSymbols", maxSymbols, 1);
     Check.atLeast("maxServed", maxServed, 1);
-    Check.atLeast("maxReading", maxReading, 1);
   }
 }

@@ -223,7 +223,8 @@ final class World {
         Optional.empty(),
         failures,
         failures == 0 ? "" : "TIMED_OUT",
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** A peer that this node has asked for a stream. */

@@ -32,7 +32,8 @@ final class EditionsTest {
         List.of(),
         List.of(),
         new NodeSummary.Figures(outbox, 0, 1, 2, 0, 0, Optional.of(traffic)),
-        List.of(lags));
+        List.of(lags),
+        0);
   }
 
   private static NodeSummary withLag(long transactions) {

@@ -218,7 +218,10 @@ final class SummariesTest {
           findings.containsKey(index) ? "unhealthy" : "healthy",
           Optional.ofNullable(findings.get(index)).stream().toList(),
           List.of(),
-          new NodeSummary.Figures(0, 0, 400_000_000_000L - now / 1_000, 500_000_000_000L, 0, 0));
+          new NodeSummary.Figures(
+              0, 0, 400_000_000_000L - now / 1_000, 500_000_000_000L, 0, 0, Optional.empty()),
+          List.of(),
+          0);
     }
 
     void run(int seconds) {

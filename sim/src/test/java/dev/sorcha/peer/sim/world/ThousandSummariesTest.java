@@ -121,7 +121,9 @@ final class ThousandSummariesTest {
               findings.isEmpty() ? "healthy" : "unhealthy",
               findings,
               List.of(),
-              new NodeSummary.Figures(0, 0, 1, 2, 0, 0));
+              new NodeSummary.Figures(0, 0, 1, 2, 0, 0, Optional.empty()),
+              List.of(),
+              0);
       Input.SummaryMade made = new Input.SummaryMade(summary, SummaryAudience.PEERS, List.of());
       step(out -> summaries.onMade(made, agenda.now(), out));
     }

@@ -156,7 +156,8 @@ public final class ApiSamples {
         Optional.of(Duration.ofNanos(412_345)),
         2,
         "no \"answer\"",
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** A peer without a link. */
@@ -176,7 +177,8 @@ public final class ApiSamples {
         Optional.empty(),
         failures,
         failures > 0 ? "silence" : "",
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   static NodeStatus.PeerView answered(NodeStatus.PeerView view) {

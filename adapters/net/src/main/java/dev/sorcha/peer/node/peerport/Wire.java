@@ -8,7 +8,7 @@ import io.netty.channel.ChannelPipeline;
  * starts a node can.
  */
 @FunctionalInterface
-public interface Wire extends dev.sorcha.peer.node.grpc.Wire {
+public interface Wire {
 
   /** Connections go to the network unchanged. */
   Wire PLAIN = pipeline -> {};
@@ -18,6 +18,5 @@ public interface Wire extends dev.sorcha.peer.node.grpc.Wire {
    *
    * @param pipeline empty; handlers added here stay below TLS, and see the dial itself
    */
-  @Override
   void dialled(ChannelPipeline pipeline);
 }

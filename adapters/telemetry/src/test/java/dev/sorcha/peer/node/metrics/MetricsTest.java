@@ -445,7 +445,8 @@ final class MetricsTest {
         Optional.empty(),
         0,
         "",
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static NodeStatus status(NetworkState state, int outbox) {
