@@ -14,7 +14,6 @@ import dev.sorcha.peer.node.api.service.publishing.Uploads;
 import dev.sorcha.peer.node.config.LiveConfiguration;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.engine.Version;
-import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.facts.Reloaded;
 import dev.sorcha.peer.node.lifecycle.StartContext;
 import dev.sorcha.peer.node.logging.LibraryLogs;
@@ -22,7 +21,6 @@ import dev.sorcha.peer.node.peerport.Traffic;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -35,8 +33,8 @@ import java.util.function.Consumer;
  * A running node. One process can run several, as the demo and tests do. Its futures never complete
  * on a thread of the node, so their callbacks may block.
  *
- * <p>An application should start an {@link dev.sorcha.peer.node.embed.EmbeddedNode} instead, and
- * use it through {@link Peer}.
+ * <p>This type is internal. An application starts an {@link
+ * dev.sorcha.peer.node.embed.EmbeddedNode}, and uses it through {@link Peer}.
  */
 public final class PeerNode implements AutoCloseable {
 
@@ -49,7 +47,6 @@ public final class PeerNode implements AutoCloseable {
   private final StartContext context;
   private final NodeParts parts;
   private final Services services;
-  private final CursorReads reads;
   private final Optional<LocalListeners> listeners;
   private final DeliveryListeners deliveries;
   private final Uploads uploads;
@@ -64,7 +61,6 @@ public final class PeerNode implements AutoCloseable {
     this.context = context;
     this.parts = parts;
     this.services = services;
-    this.reads = new CursorReads(services.reader());
     this.listeners = listeners;
     this.deliveries = deliveries;
     BodyMemory memory = new BodyMemory(context.settings().gossip().maxTransactionBytes());
@@ -171,44 +167,6 @@ public final class PeerNode implements AutoCloseable {
    */
   public Optional<Transaction> find(TxId id) throws StoreException {
     return parts.store().findOrAwaitRepair(id).map(Transaction::copy);
-  }
-
-  /**
-   * Returns the deliveries after a cursor, in this node's order. With a saved cursor, an
-   * application misses nothing across restarts. Blocks until there is a delivery or the time is
-   * over; must not be called on the loop's thread.
-   *
-   * @param cursor last sequence that the application has processed; 0 for the oldest stored
-   *     transaction. Such a reader passes pruned ones, which {@link #gapBetween} reports
-   * @param max limit of deliveries, 1 to {@value TransactionStore#MAX_DELIVERIES}
-   * @param timeout longest wait for the first delivery
-   * @return the deliveries; empty after the time-out
-   * @throws CursorTooOldException if deliveries after the cursor were pruned or are lost
-   * @throws StoreException if the deliveries cannot be read
-   * @deprecated Use {@link Peer#deliveriesAfter(long)}. Both {@code EmbeddedNode} and {@code
-   *     TestNode} return a peer from {@code connect()}.
-   */
-  @Deprecated(since = "0.3.0")
-  public List<Delivery> deliveriesAfter(long cursor, int max, Duration timeout)
-      throws CursorTooOldException, StoreException, InterruptedException {
-    return reads.after(cursor, max, timeout);
-  }
-
-  /**
-   * Returns the gap between a cursor and the delivery that follows it. After a restore or a long
-   * absence the node may lack transactions there, although {@link #deliveriesAfter} continues.
-   *
-   * @deprecated Use {@link Peer#deliveriesAfter(long)}, whose deliveries report their {@linkplain
-   *     dev.sorcha.peer.client.Delivery#gap gap}.
-   */
-  @Deprecated(since = "0.3.0")
-  public Optional<Gap> gapBetween(long cursor, long nextSequence) {
-    return reads.gapBetween(cursor, nextSequence);
-  }
-
-  /** Returns the largest cursor that this node may have given out. A larger one is of another. */
-  public long newestCursor() {
-    return services.reader().maxAssignedSequence();
   }
 
   /**

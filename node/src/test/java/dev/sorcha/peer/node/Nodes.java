@@ -7,10 +7,14 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
+import dev.sorcha.peer.node.api.service.reading.GapException;
 import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.node.peerport.Wire;
+import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.support.ApiClient;
@@ -188,5 +192,22 @@ public final class Nodes implements AutoCloseable {
   public void close() {
     running.forEach(PeerNode::close);
     gullible.forEach(node -> Blamed.forgive(node.id()));
+  }
+
+  /**
+   * Reads the log as the APIs do, and waits for the first delivery until the timeout. A reader at 0
+   * passes pruned transactions.
+   */
+  public static List<Delivery> deliveriesAfter(
+      PeerNode node, long cursor, int max, Duration timeout)
+      throws GapException, StoreException, InterruptedException {
+    DeliveryReader reader = NodeServices.of(node).reader();
+    long acceptedGap = cursor == 0 ? reader.firstSequence() - 1 : 0;
+    return reader.readAfter(cursor, acceptedGap, 0, max, timeout).rows();
+  }
+
+  /** Returns the gap that a reader at the cursor gets with the delivery of the next sequence. */
+  public static Optional<Gap> gapBetween(PeerNode node, long cursor, long nextSequence) {
+    return NodeServices.of(node).reader().gaps().notice(cursor, nextSequence);
   }
 }

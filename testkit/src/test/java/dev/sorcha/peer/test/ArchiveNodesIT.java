@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.HistoryPhase;
+import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.config.RetentionSettings;
 import dev.sorcha.peer.node.store.Delivery;
 import java.io.IOException;
@@ -97,13 +98,16 @@ final class ArchiveNodesIT {
     network.await(() -> node.status().history().phase() == HistoryPhase.COMPLETE);
   }
 
-  @SuppressWarnings("deprecation")
   private static List<String> hashesAt(TestNode node) throws Exception {
     List<String> hashes = new ArrayList<>();
     long cursor = 0;
     List<Delivery> next;
     do {
-      next = node.peer().deliveriesAfter(cursor, 1_000, Duration.ZERO);
+      next =
+          NodeServices.of(node.peer())
+              .reader()
+              .readAfter(cursor, 0, 0, 1_000, Duration.ZERO)
+              .rows();
       next.forEach(delivery -> hashes.add(delivery.id().hex()));
       cursor = next.isEmpty() ? cursor : next.getLast().sequence();
     } while (!next.isEmpty());

@@ -5,21 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.client.Consumer;
+import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.SubscriberStatus;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.StartException;
-import dev.sorcha.peer.node.embed.Delivery;
 import dev.sorcha.peer.node.embed.EmbeddedNode;
-import dev.sorcha.peer.node.embed.NodeException;
 import dev.sorcha.peer.support.ApiClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,9 +39,10 @@ final class EmbeddedCallbacksIT {
   @Test
   void callbackOfAnEmbeddedNodeMayWaitForTheNode() throws Exception {
     try (EmbeddedNode node = start()) {
+      Peer peer = node.connect();
       var both =
-          node.submit(bytes("invoice"))
-              .thenApply(_ -> node.submit(bytes("payment")).toCompletableFuture().join());
+          peer.submit(bytes("invoice"))
+              .thenApply(_ -> peer.submit(bytes("payment")).toCompletableFuture().join());
       assertThat(both).succeedsWithin(Duration.ofMinutes(1));
     }
   }
@@ -67,32 +64,16 @@ final class EmbeddedCallbacksIT {
   }
 
   @Test
-  void burstIsRefusedOnlyWithQueueFull() throws Exception {
-    try (EmbeddedNode node = start()) {
-      List<CompletableFuture<Optional<Throwable>>> outcomes =
-          IntStream.range(0, 30_000)
-              .mapToObj(i ->
-                  node.submit(bytes("burst " + i))
-                      .handle((_, failure) -> Optional.ofNullable(failure))
-                      .toCompletableFuture())
-              .toList();
-      assertThat(outcomes.stream().flatMap(outcome -> outcome.join().stream()))
-          .isNotEmpty()
-          .allMatch(failure -> failure.getCause() instanceof NodeException.QueueFull);
-    }
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
   void errorInOnNextReachesOnError() throws Exception {
     Error defect = new StackOverflowError();
     try (EmbeddedNode node = start()) {
-      node.submit(bytes("one")).toCompletableFuture().join();
+      Peer peer = node.connect();
+      peer.submit(bytes("one")).toCompletableFuture().join();
       Recorder<Delivery> failing =
           new Recorder<>(_ -> {
             throw defect;
           });
-      node.deliveriesAfter(0).subscribe(failing);
+      peer.deliveriesAfter(0).subscribe(failing);
       assertThatThrownBy(failing.end::join).hasCause(defect);
     }
   }

@@ -2,7 +2,6 @@ package dev.sorcha.peer.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.client.Consumer;
 import dev.sorcha.peer.client.Delivery;
@@ -11,7 +10,7 @@ import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.PeerException;
-import dev.sorcha.peer.node.CursorTooOldException;
+import dev.sorcha.peer.node.NodeServices;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +44,9 @@ final class OldestTransactionIT {
     List<String> expiring = new ArrayList<>();
     for (String own : STORED) {
       expiring.add(network.node(1).submit(("before " + own).getBytes(UTF_8)));
-      network.await(() -> network.node(0).peer().newestCursor() >= 2L * expiring.size() - 1);
+      network.await(() ->
+          NodeServices.of(network.node(0).peer()).reader().maxAssignedSequence()
+              >= 2L * expiring.size() - 1);
       network.node(0).submit(own.getBytes(UTF_8));
     }
     network.await(() -> network.node(0).find(expiring.getLast()).isEmpty());
@@ -105,22 +106,6 @@ final class OldestTransactionIT {
 
     assertThat(run.out()).isEqualTo(String.join("", STORED));
     assertThat(run.err()).contains("cause: pruned");
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void lowLevelReaderGetsWhatIsStoredAndEachGap() throws Exception {
-    var node = network.node(0).peer();
-    assertThatThrownBy(() -> node.deliveriesAfter(2, 1, Duration.ZERO))
-        .as("a cursor in the pruned range that no reader has reached from 0")
-        .isInstanceOf(CursorTooOldException.class);
-
-    for (long cursor = 0; cursor < 6; cursor += 2) {
-      assertThat(node.deliveriesAfter(cursor, 1, Duration.ZERO))
-          .map(it -> it.sequence())
-          .containsExactly(cursor + 2);
-      assertThat(node.gapBetween(cursor, cursor + 2).orElseThrow().through()).isEqualTo(cursor + 1);
-    }
   }
 
   @ParameterizedTest

@@ -3,6 +3,7 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.store.Delivery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,9 +161,12 @@ final class PrivateNetworkIT {
     refuseOldKey(before);
   }
 
-  @SuppressWarnings("deprecation")
   private static List<Long> firstDeliveries(TestNode node) throws Exception {
-    return node.peer().deliveriesAfter(0, COMPARED, TestNode.TIMEOUT).stream()
+    return NodeServices.of(node.peer())
+        .reader()
+        .readAfter(0, 0, 0, COMPARED, TestNode.TIMEOUT)
+        .rows()
+        .stream()
         .map(Delivery::sequence)
         .toList();
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.support.Command;
 import java.io.File;
 import java.io.IOException;
@@ -53,7 +54,8 @@ final class PrunedExamplesIT {
   @BeforeEach
   void pruneOneMessageAndKeepAnotherAndATransaction() {
     String expiring = network.node(1).publish("orders", "expires").envelope();
-    network.await(() -> network.node(0).peer().newestCursor() >= 1);
+    network.await(
+        () -> NodeServices.of(network.node(0).peer()).reader().maxAssignedSequence() >= 1);
     network.node(0).submit(TRANSFER.getBytes(UTF_8));
     network.node(0).publish("orders", "order 1");
     network.await(() -> network.node(0).find(expiring).isEmpty());

@@ -100,21 +100,8 @@ final class PublicApiTest {
       client.ValuesReceipt
       client.Verdict
       client.Wait
-      node.embed.Delivery
       node.embed.EmbeddedNode
       node.embed.EmbeddedNode$Builder
-      node.embed.Gap
-      node.embed.NodeException
-      node.embed.NodeException$CursorAhead
-      node.embed.NodeException$CursorTooOld
-      node.embed.NodeException$DiskLow
-      node.embed.NodeException$Empty
-      node.embed.NodeException$QueueFull
-      node.embed.NodeException$ReadOnly
-      node.embed.NodeException$ShuttingDown
-      node.embed.NodeException$StorageError
-      node.embed.NodeException$TooLarge
-      node.embed.Receipt
       test.TestNetwork
       test.TestNode
       """;

@@ -45,15 +45,17 @@ final class ReactiveStreamsIT {
   @TempDir static Path folder;
 
   private static EmbeddedNode embedded;
+  private static Peer local;
   private static Peer client;
 
   @BeforeAll
   static void fill() throws Exception {
     embedded = EmbeddedNode.builder(folder.resolve("node")).listen("127.0.0.1", 0).start();
+    local = embedded.connect();
     client = PeerClient.builder().dataFolder(network.node(0).dataFolder()).build();
     IntStream.range(0, TRANSACTIONS)
         .mapToObj(i -> ("transaction " + i).getBytes(UTF_8))
-        .flatMap(bytes -> Stream.of(embedded.submit(bytes), client.submit(bytes)))
+        .flatMap(bytes -> Stream.of(local.submit(bytes), client.submit(bytes)))
         .toList()
         .forEach(receipt -> receipt.toCompletableFuture().join());
   }
@@ -72,9 +74,10 @@ final class ReactiveStreamsIT {
   }
 
   @TestFactory
-  @SuppressWarnings("deprecation")
   Stream<DynamicTest> embeddedPublisher() {
-    return rules(embedded.deliveriesAfter(0), embedded.deliveriesAfter(1_000_000_000));
+    Peer closed = embedded.connect();
+    closed.close();
+    return rules(local.deliveriesAfter(0), closed.deliveriesAfter(0));
   }
 
   private static <T> Stream<DynamicTest> rules(

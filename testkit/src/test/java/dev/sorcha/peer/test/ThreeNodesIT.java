@@ -2,6 +2,7 @@ package dev.sorcha.peer.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.node.NodeServices;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ final class ThreeNodesIT {
     TestNode third = network.node(2);
     for (int size : new int[] {2_000, 900 << 10}) {
       Path file = Files.write(root.resolve("body" + size), RandomBytes.of(size, size));
-      String before = Long.toString(third.peer().newestCursor());
+      String before = Long.toString(NodeServices.of(third.peer()).reader().maxAssignedSequence());
       CompletableFuture<CommandRun> watching =
           CompletableFuture.supplyAsync(() ->
               CommandRun.of(

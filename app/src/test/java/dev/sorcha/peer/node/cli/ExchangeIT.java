@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
@@ -75,9 +76,10 @@ final class ExchangeIT {
   }
 
   /** All deliveries to an application, in order. */
-  @SuppressWarnings("deprecation")
   private static List<TxId> delivered(PeerNode node) throws Exception {
-    return node.deliveriesAfter(0, 4_096, Duration.ZERO).stream().map(Delivery::id).toList();
+    return NodeServices.of(node).reader().readAfter(0, 0, 0, 4_096, Duration.ZERO).rows().stream()
+        .map(Delivery::id)
+        .toList();
   }
 
   private String file(String name) {
@@ -170,10 +172,10 @@ final class ExchangeIT {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
   void rangeIsExported() throws Exception {
     submit(harbour, "one", 0, 10);
-    List<Delivery> all = harbour.deliveriesAfter(0, 100, Duration.ZERO);
+    List<Delivery> all =
+        NodeServices.of(harbour).reader().readAfter(0, 0, 0, 100, Duration.ZERO).rows();
 
     succeeds(
         "harbour",

@@ -1,23 +1,15 @@
 package dev.sorcha.peer.node.embed;
 
 import dev.sorcha.peer.client.Peer;
-import dev.sorcha.peer.core.boundary.Report;
-import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
-import dev.sorcha.peer.node.api.Services;
-import dev.sorcha.peer.node.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.node.config.AddressSettings;
 import dev.sorcha.peer.node.config.ConfigException;
 import dev.sorcha.peer.node.config.ConfigOptions;
 import dev.sorcha.peer.node.config.Configuration;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.local.LocalPeers;
-import dev.sorcha.peer.node.store.StoreException;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,9 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
 
 /**
  * A node inside an application, with the data folder and the guarantees of the program {@code
@@ -44,16 +33,11 @@ import java.util.concurrent.Flow;
 public final class EmbeddedNode implements AutoCloseable {
 
   private final PeerNode node;
-  private final Services services;
   private final LocalPeers peers;
-  private final DeliveryAdapter deliveries;
-  private volatile boolean closed;
 
   private EmbeddedNode(PeerNode node) {
     this.node = node;
-    this.services = NodeServices.of(node);
     this.peers = new LocalPeers(() -> node);
-    this.deliveries = new DeliveryAdapter(services, NodeServices.uploads(node));
     Thread.ofVirtual().name("connections " + node.name()).start(this::closeConnectionsAfterStop);
   }
 
@@ -101,87 +85,6 @@ public final class EmbeddedNode implements AutoCloseable {
     return peers.connect();
   }
 
-  /**
-   * Submits a transaction, without retries. Callbacks never run on a thread of the node.
-   *
-   * @param transaction any bytes; the caller may change the array afterwards
-   * @return completes when the node has the transaction on its disk; fails with a {@link
-   *     NodeException}, which is {@link NodeException.QueueFull} if the node is overloaded
-   */
-  public CompletionStage<Receipt> submit(byte[] transaction) {
-    if (transaction.length == 0) {
-      return CompletableFuture.failedFuture(new NodeException.Empty("the transaction is empty"));
-    }
-    return node.submit(Transaction.of(transaction.clone()))
-        .handle((report, failure) -> {
-          if (report instanceof Report.Accepted it) {
-            return new Receipt(it.id().hex(), it.sequence(), it.already());
-          }
-          throw report instanceof Report.Refused refused ? exception(refused) : exception(failure);
-        });
-  }
-
-  /** Explains why a submission got no response from the core. */
-  private NodeException exception(Throwable failure) {
-    if (closed || node.failure().isPresent()) {
-      return new NodeException.ShuttingDown("the node has stopped");
-    }
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof StoreException || cause instanceof IOException) {
-        return new NodeException.StorageError(String.valueOf(cause.getMessage()));
-      }
-    }
-    return new NodeException.QueueFull("the node is overloaded");
-  }
-
-  private static NodeException exception(Report.Refused refused) {
-    String detail = refused.detail();
-    return switch (refused.code()) {
-      case TOO_LARGE -> new NodeException.TooLarge(detail);
-      case EMPTY -> new NodeException.Empty(detail);
-      case QUEUE_FULL -> new NodeException.QueueFull(detail);
-      case READ_ONLY -> new NodeException.ReadOnly(detail);
-      case DISK_LOW -> new NodeException.DiskLow(detail);
-      case STORAGE_ERROR -> new NodeException.StorageError(detail);
-      case SHUTTING_DOWN -> new NodeException.ShuttingDown(detail);
-    };
-  }
-
-  /**
-   * Returns the bytes of a transaction; empty if this node does not have it. Reads the disk, and
-   * asks linked peers for bytes that this node has pruned.
-   *
-   * @param hash 64 hex digits
-   * @deprecated Use {@link #connect} and {@link Peer#find}.
-   */
-  @Deprecated(since = "0.3.0")
-  public Optional<byte[]> find(String hash) {
-    TxId id = TxId.parse(hash);
-    DeliveryReader reader = services.reader();
-    return EmbeddedErrors.call(() ->
-        reader
-            .findStored(id)
-            .or(() -> reader.isKnown(id) ? reader.recover(id) : Optional.empty())
-            .map(body -> body.bytes().clone()));
-  }
-
-  /**
-   * Returns all transactions after a cursor, own ones included, in this node's order, and then each
-   * further one as it comes. An application that saves the {@link Delivery#sequence} of the last
-   * handled delivery misses nothing across restarts. The publisher completes when the node closes.
-   *
-   * <p>Transactions are kept for {@code TransactionDistribution.TransactionCacheTTL}, by default an
-   * hour. A reader that was away for longer gets {@link NodeException.CursorTooOld}.
-   *
-   * @param cursor last sequence that the application has handled; 0 for the beginning
-   * @deprecated Use {@link #connect} and {@link Peer#deliveriesAfter(long)}, or {@link
-   *     Peer#subscriber} to let the node keep the cursor.
-   */
-  @Deprecated(since = "0.3.0")
-  public Flow.Publisher<Delivery> deliveriesAfter(long cursor) {
-    return deliveries.after(cursor);
-  }
-
   /** Whether the node works; if not, only a restart helps. */
   public boolean isAlive() {
     return node.isAlive();
@@ -199,8 +102,6 @@ public final class EmbeddedNode implements AutoCloseable {
   @Override
   public void close() {
     peers.close();
-    closed = true;
-    deliveries.close();
     node.close();
   }
 

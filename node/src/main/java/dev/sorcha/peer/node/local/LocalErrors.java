@@ -9,7 +9,7 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import java.util.concurrent.Callable;
 
 /** Gives calls to the services of a node the errors that the HTTP API would give them. */
-final class LocalErrors implements LocalNode.ErrorTranslator {
+final class LocalErrors {
 
   private final PeerNode node;
 
@@ -18,8 +18,7 @@ final class LocalErrors implements LocalNode.ErrorTranslator {
   }
 
   /** Makes a call, and throws a {@link PeerException} if it fails or the node has stopped. */
-  @Override
-  public <T> T call(Callable<T> call) {
+  <T> T call(Callable<T> call) {
     if (NodeServices.isClosing(node)) {
       throw shuttingDown();
     }

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.client.Delivery;
+import dev.sorcha.peer.client.Gap;
+import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.client.PeerException;
+import dev.sorcha.peer.client.Receipt;
 import dev.sorcha.peer.node.StartException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @Tag("system")
-@SuppressWarnings("deprecation") // The deprecated forms must keep working.
 final class EmbedIT {
 
   @TempDir Path root;
@@ -44,7 +48,9 @@ final class EmbedIT {
   }
 
   private static Receipt submit(EmbeddedNode node, String text) throws Exception {
-    return node.submit(text.getBytes(UTF_8)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    try (Peer peer = node.connect()) {
+      return peer.submit(text.getBytes(UTF_8)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    }
   }
 
   @Test
@@ -52,12 +58,13 @@ final class EmbedIT {
     EmbeddedNode alder = start(settings("alder"));
     EmbeddedNode birch = start(settings("birch").bootstrap(alder.id() + "@" + alder.address()));
     Told told = new Told();
-    birch.deliveriesAfter(0).subscribe(told);
+    birch.connect().deliveriesAfter(0).subscribe(told);
 
     Receipt receipt = submit(alder, "order 1");
 
     assertThat(told.next()).isEqualTo("order 1");
-    assertThat(birch.find(receipt.hash())).contains("order 1".getBytes(UTF_8));
+    assertThat(birch.connect().find(receipt.hash()).toCompletableFuture().join())
+        .contains("order 1".getBytes(UTF_8));
     birch.close();
     assertThat(told.next()).isEqualTo("completed");
   }
@@ -71,10 +78,10 @@ final class EmbedIT {
 
     EmbeddedNode again = start(settings("alder"));
     Told told = new Told();
-    again.deliveriesAfter(receipt.sequence()).subscribe(told);
+    again.connect().deliveriesAfter(receipt.sequence()).subscribe(told);
     assertThat(told.next()).isEqualTo("order 2");
     Told ahead = new Told();
-    again.deliveriesAfter(1_000_000).subscribe(ahead);
+    again.connect().deliveriesAfter(1_000_000).subscribe(ahead);
     assertThat(ahead.next()).isEqualTo("CursorAhead");
   }
 
@@ -89,11 +96,11 @@ final class EmbedIT {
     submit(again, "order 2");
 
     Told told = new Told();
-    again.deliveriesAfter(0).subscribe(told);
+    again.connect().deliveriesAfter(0).subscribe(told);
     assertThat(told.next()).isEqualTo("order 1");
     assertThat(told.next()).isEqualTo(new Gap(1, 5000, "lost").toString());
     Told resumed = new Told();
-    again.deliveriesAfter(5000).subscribe(resumed);
+    again.connect().deliveriesAfter(5000).subscribe(resumed);
     assertThat(resumed.next()).isEqualTo("order 2");
   }
 
@@ -106,13 +113,12 @@ final class EmbedIT {
         .withMessageContaining("peer.yaml:1");
     EmbeddedNode node =
         start(settings("alder").set("TransactionDistribution.MaxTransactionSize", "2000"));
-    assertThatThrownBy(() -> submit(node, "")).hasCauseInstanceOf(NodeException.Empty.class);
+    assertThatThrownBy(() -> submit(node, "")).hasCauseInstanceOf(PeerException.Empty.class);
     assertThatThrownBy(() -> submit(node, "x".repeat(2_001)))
-        .hasCauseInstanceOf(NodeException.TooLarge.class);
+        .hasCauseInstanceOf(PeerException.TooLarge.class);
     assertThat(node.api()).isEmpty();
     node.close();
-    assertThatThrownBy(() -> submit(node, "late"))
-        .hasCauseInstanceOf(NodeException.ShuttingDown.class);
+    assertThatThrownBy(node::connect).hasMessage("the node is closed");
   }
 
   private static final class Told implements Flow.Subscriber<Delivery> {
@@ -136,8 +142,8 @@ final class EmbedIT {
     @Override
     public void onError(Throwable refusal) {
       signals.add(
-          refusal instanceof NodeException.CursorTooOld missing
-              ? missing.gap().toString()
+          refusal instanceof PeerException.CursorTooOld missing
+              ? missing.gap().orElseThrow().toString()
               : refusal.getClass().getSimpleName());
     }
 

@@ -145,20 +145,20 @@ class EmbeddedNodeIT {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
   void deliveriesResumeFromTheCursorAfterRestart() throws Exception {
     PeerNode first = nodes.start("fir");
     Nodes.submit(first, Nodes.transaction(10, 1));
     Nodes.submit(first, Nodes.transaction(10, 2));
-    List<Delivery> seen = first.deliveriesAfter(0, 1, TIMEOUT);
+    List<Delivery> seen = Nodes.deliveriesAfter(first, 0, 1, TIMEOUT);
     assertThat(seen).extracting(Delivery::id).containsExactly(Nodes.transaction(10, 1).id());
     first.close();
 
     PeerNode again = nodes.start("fir");
     long cursor = seen.getLast().sequence();
-    List<Delivery> next = again.deliveriesAfter(cursor, 10, TIMEOUT);
+    List<Delivery> next = Nodes.deliveriesAfter(again, cursor, 10, TIMEOUT);
     assertThat(next).extracting(Delivery::id).containsExactly(Nodes.transaction(10, 2).id());
-    assertThat(again.deliveriesAfter(next.getLast().sequence(), 10, Duration.ZERO)).isEmpty();
+    assertThat(Nodes.deliveriesAfter(again, next.getLast().sequence(), 10, Duration.ZERO))
+        .isEmpty();
   }
 
   @Test

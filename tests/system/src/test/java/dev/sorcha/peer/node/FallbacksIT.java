@@ -112,8 +112,7 @@ final class FallbacksIT {
     return bodies;
   }
 
-  @SuppressWarnings("deprecation")
   private static Optional<Gap> gapAfterTheFirst(PeerNode branch) {
-    return branch.gapBetween(1, Long.MAX_VALUE);
+    return Nodes.gapBetween(branch, 1, Long.MAX_VALUE);
   }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.api.Bearer;
+import dev.sorcha.peer.node.api.service.reading.GapException;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.engine.Storage;
 import dev.sorcha.peer.node.facts.Gap;
@@ -140,7 +141,6 @@ final class GapsIT {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
   void readerWithItsOwnCursorGetsWhatIsIntactAndLearnsWhereToContinue() throws Exception {
     loseSequences();
 
@@ -154,11 +154,11 @@ final class GapsIT {
     assertThat(get("/transactions/batch?after=2").statusCode()).isEqualTo(410);
     assertThat(get("/transactions/batch?after=2").body()).contains(LOST);
 
-    assertThat(node.deliveriesAfter(0, 10, Duration.ZERO))
+    assertThat(Nodes.deliveriesAfter(node, 0, 10, Duration.ZERO))
         .extracting(Delivery::sequence)
         .containsExactly(1L, 2L);
-    assertThatExceptionOfType(CursorTooOldException.class)
-        .isThrownBy(() -> node.deliveriesAfter(2, 10, Duration.ZERO))
+    assertThatExceptionOfType(GapException.class)
+        .isThrownBy(() -> Nodes.deliveriesAfter(node, 2, 10, Duration.ZERO))
         .satisfies(e -> assertThat(e.gap()).isEqualTo(new Gap(2, 5000, Gap.Cause.LOST)));
   }
 

@@ -156,7 +156,6 @@ final class LossAlertsIT {
     assertThat(run("depot", "health").out()).doesNotContain("history.lost");
   }
 
-  @SuppressWarnings("deprecation")
   private void checkDismissalAfterARestart() throws Exception {
     depot.close();
     depot = start("depot");
@@ -164,7 +163,9 @@ final class LossAlertsIT {
 
     assertThat(command("depot", "dismiss", "history.lost")).startsWith("nothing to dismiss");
     assertThat(Nodes.status(depot).catchingUp().losses()).as("what neighbours read").isNotEmpty();
-    assertThat(depot.gapBetween(0, depot.newestCursor() + 1).map(Gap::cause))
+    assertThat(
+            Nodes.gapBetween(depot, 0, NodeServices.of(depot).reader().maxAssignedSequence() + 1)
+                .map(Gap::cause))
         .as("what applications read")
         .contains(Gap.Cause.ABSENT);
   }

@@ -34,19 +34,17 @@ class ReleasedDataIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"killed", "stopped"})
-  @SuppressWarnings("deprecation")
   void dataFoldersOpenInFull(String name) throws Exception {
     ReleasedData.forgetPeers(ReleasedData.unpack(name, root));
     PeerNode node = nodes.start(name);
 
-    assertThat(node.deliveriesAfter(0, 100, Duration.ZERO))
+    assertThat(Nodes.deliveriesAfter(node, 0, 100, Duration.ZERO))
         .extracting(ReleasedDataIT::line)
         .isEqualTo(ReleasedData.deliveries());
     assertIsWhole(node);
   }
 
   @Test
-  @SuppressWarnings("deprecation")
   void backupsRestoreInFull() throws Exception {
     Path folder = root.resolve("restored");
     Restore.into(
@@ -54,17 +52,16 @@ class ReleasedDataIT {
     ReleasedData.forgetPeers(folder);
     PeerNode node = nodes.start("restored");
 
-    assertThat(node.deliveriesAfter(0, 100, Duration.ZERO))
+    assertThat(Nodes.deliveriesAfter(node, 0, 100, Duration.ZERO))
         .extracting(ReleasedDataIT::line)
         .isEqualTo(ReleasedData.deliveries());
     assertIsWhole(node);
   }
 
-  @SuppressWarnings("deprecation")
   private static void assertIsWhole(PeerNode node) throws Exception {
     assertThat(node.id().hex()).isEqualTo(ReleasedData.ID);
     assertThat(Nodes.status(node).outbox()).isEqualTo(IN_OUTBOX);
-    for (Delivery delivery : node.deliveriesAfter(0, 100, Duration.ZERO)) {
+    for (Delivery delivery : Nodes.deliveriesAfter(node, 0, 100, Duration.ZERO)) {
       assertThat(node.find(delivery.id()).orElseThrow().size()).isEqualTo(delivery.sizeBytes());
     }
   }

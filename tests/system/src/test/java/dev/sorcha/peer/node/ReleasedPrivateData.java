@@ -148,9 +148,8 @@ abstract class ReleasedPrivateData {
         .isEqualTo(lines(file));
   }
 
-  @SuppressWarnings("deprecation")
   static List<Delivery> verifiedDeliveries(PeerNode node) throws Exception {
-    List<Delivery> deliveries = node.deliveriesAfter(0, 1_000, Duration.ZERO);
+    List<Delivery> deliveries = Nodes.deliveriesAfter(node, 0, 1_000, Duration.ZERO);
     for (Delivery delivery : deliveries) {
       assertThat(TxId.hash(node.find(delivery.id()).orElseThrow().bytes()))
           .isEqualTo(delivery.id());

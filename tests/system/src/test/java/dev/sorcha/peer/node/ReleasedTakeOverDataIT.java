@@ -30,13 +30,12 @@ final class ReleasedTakeOverDataIT extends ReleasedPrivateData {
   }
 
   @Override
-  @SuppressWarnings("deprecation")
   void assertOwnState(PeerNode node) throws Exception {
     assertThat(read(node, "subscribers").path("subscribers"))
         .extracting(row -> text(row, "name"), row -> text(row, "acknowledged"))
         .containsExactlyInAnyOrder(
             tuple("billing", "5"), tuple("audit", "20"), tuple("workers", "3"));
-    assertThat(node.gapBetween(18, 19).stream())
+    assertThat(Nodes.gapBetween(node, 18, 19).stream())
         .extracting(Gap::after, Gap::through, gap -> gap.cause().word())
         .containsExactly(tuple(18L, 18L, "too_large"));
     assertThat(read(node, "bans").path("bans"))

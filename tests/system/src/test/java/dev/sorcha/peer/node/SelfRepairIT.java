@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.node.api.service.reading.GapException;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.engine.Storage;
 import dev.sorcha.peer.node.store.Delivery;
@@ -157,7 +158,6 @@ final class SelfRepairIT {
   }
 
   @BeforeAll
-  @SuppressWarnings("deprecation")
   void fillANodeAndItsPeer(@TempDir Path folder) throws Exception {
     root = folder;
     nodes = new Nodes(root);
@@ -172,7 +172,7 @@ final class SelfRepairIT {
         Nodes.submit(sequence % 3 == 0 ? running.node() : peer, body);
         Nodes.awaitHeld(body, running.node(), peer);
       }
-      original = running.node().deliveriesAfter(0, 100, Duration.ZERO);
+      original = Nodes.deliveriesAfter(running.node(), 0, 100, Duration.ZERO);
       assertThat(original).hasSize(COUNT);
       Files.createDirectory(root.resolve("killed"));
       for (String part : List.of("tx_queue.db.log", "tx_queue.db.toc", "tx_queue.db.large")) {
@@ -238,21 +238,20 @@ final class SelfRepairIT {
   }
 
   /** Reads like a subscriber that goes on after a gap; returns the sequences that it missed. */
-  @SuppressWarnings("deprecation")
   private List<Long> readAll(PeerNode node) throws Exception {
     List<Long> missed = new ArrayList<>();
     for (long cursor = 0; cursor < COUNT; cursor++) {
       Delivery expected = original.get((int) cursor);
       try {
-        assertThat(node.deliveriesAfter(cursor, 1, SOON)).containsExactly(expected);
+        assertThat(Nodes.deliveriesAfter(node, cursor, 1, SOON)).containsExactly(expected);
         Transaction body = bodies.get((int) cursor);
         node.find(body.id())
             .ifPresentOrElse(
                 found -> assertThat(Arrays.equals(found.bytes(), body.bytes())).isTrue(),
                 () -> missed.add(expected.sequence()));
-      } catch (CursorTooOldException gap) {
-        LongStream.rangeClosed(cursor + 1, gap.oldestCursor()).forEach(missed::add);
-        cursor = gap.oldestCursor() - 1;
+      } catch (GapException lost) {
+        LongStream.rangeClosed(cursor + 1, lost.gap().through()).forEach(missed::add);
+        cursor = lost.gap().through() - 1;
       }
     }
     return missed;
