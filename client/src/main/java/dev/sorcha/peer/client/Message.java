@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param beganEarlier whether it is this node's first message of an origin and topic that has older
  *     ones
  * @param keyStatus what the node knew of the signing key when the message arrived
+ * @param expiresAt the deadline that the origin has signed, if there is one
+ * @param wasExpired whether the node judged it expired at delivery; see {@link #isExpired}
  */
 @SuppressWarnings(
     "ArrayRecordComponent") // A copy of each payload would cost more than its delivery.
@@ -57,7 +58,9 @@ public record Message(
     String idempotencyKey,
     int requestIndex,
     boolean beganEarlier,
-    KeyStatus keyStatus) {
+    KeyStatus keyStatus,
+    Optional<Instant> expiresAt,
+    boolean wasExpired) {
 
   /**
    * The node that signed a message.
@@ -126,54 +129,11 @@ public record Message(
 
   /** Copies the collections. */
   public Message {
-    if (!(headers instanceof ExpiringHeaders)) {
-      headers =
-          headers.isEmpty()
-              ? Collections.emptyMap()
-              : Collections.unmodifiableMap(new TreeMap<>(headers));
-    }
+    headers =
+        headers.isEmpty()
+            ? Collections.emptyMap()
+            : Collections.unmodifiableMap(new TreeMap<>(headers));
     missing = List.copyOf(missing);
-  }
-
-  /** Creates a message without an idempotency key. */
-  public Message(
-      long position,
-      String id,
-      String topic,
-      Origin origin,
-      String epoch,
-      long number,
-      Order order,
-      Instant publishedAt,
-      Instant receivedAt,
-      String application,
-      String envelope,
-      Map<String, String> headers,
-      byte[] bytes,
-      List<Missing> missing,
-      Optional<Gap> gap,
-      boolean isRetry) {
-    this(
-        position,
-        id,
-        topic,
-        origin,
-        epoch,
-        number,
-        order,
-        publishedAt,
-        receivedAt,
-        application,
-        envelope,
-        headers,
-        bytes,
-        missing,
-        gap,
-        isRetry,
-        "",
-        0,
-        false,
-        KeyStatus.UNKNOWN);
   }
 
   /** Returns the payload as UTF-8 text. */
@@ -181,25 +141,17 @@ public record Message(
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Returns the deadline that the origin has signed, if there is one. */
-  public Optional<Instant> expiresAt() {
-    return headers instanceof ExpiringHeaders expiring
-        ? Optional.of(expiring.deadline())
-        : Optional.empty();
-  }
-
   /**
    * Whether the message must no longer be acted on: the node judged so when it delivered it, or
    * this machine's clock has now reached the deadline.
    */
   public boolean isExpired() {
-    return headers instanceof ExpiringHeaders expiring && expiring.isExpired();
+    return wasExpired
+        || expiresAt.filter(deadline -> !Instant.now().isBefore(deadline)).isPresent();
   }
 
   /**
-   * Returns a copy with a deadline, for example to test a handler. The deadline is not a component,
-   * so {@link #equals} ignores it. A message that is built from this one's {@link #headers} has it
-   * too.
+   * Returns a copy with a deadline, for example to test a handler.
    *
    * @param isFlagged whether the node has judged the message expired
    */
@@ -216,7 +168,7 @@ public record Message(
         receivedAt,
         application,
         envelope,
-        new ExpiringHeaders(headers, Objects.requireNonNull(deadline), isFlagged),
+        headers,
         bytes,
         missing,
         gap,
@@ -224,7 +176,9 @@ public record Message(
         idempotencyKey,
         requestIndex,
         beganEarlier,
-        keyStatus);
+        keyStatus,
+        Optional.of(deadline),
+        isFlagged);
   }
 
   /** Reads the node's JSON. */
@@ -245,10 +199,7 @@ public record Message(
         Instant.ofEpochMilli(Json.number(json, "receivedAt", 0)),
         Json.text(json, "application", ""),
         Json.text(json, "envelope", ""),
-        deadline == 0
-            ? headers
-            : new ExpiringHeaders(
-                headers, Instant.ofEpochMilli(deadline), Json.flag(json, "expired")),
+        headers,
         payload,
         Json.list(json, "missing").stream()
             .map(Json::members)
@@ -263,7 +214,9 @@ public record Message(
         Json.text(json, "idempotencyKey", ""),
         (int) Json.number(json, "requestIndex", 0),
         Json.flag(json, "beganEarlier"),
-        KeyStatus.of(Json.text(json, "keyStatus", "")));
+        KeyStatus.of(Json.text(json, "keyStatus", "")),
+        deadline == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(deadline)),
+        deadline != 0 && Json.flag(json, "expired"));
   }
 
   /** Returns the next message of the same request, which has the same headers and deadline. */
@@ -288,7 +241,9 @@ public record Message(
         idempotencyKey,
         idempotencyKey.isEmpty() ? 0 : requestIndex + 1,
         false,
-        keyStatus);
+        keyStatus,
+        expiresAt,
+        wasExpired);
   }
 
   static Origin originOf(@Nullable Object json) {

@@ -97,18 +97,14 @@ public interface Peer extends AutoCloseable {
    * @param patterns a name such as {@code stock.eu}. For reading it may also be a prefix such as
    *     {@code stock.*}, {@code *} for all, or several of these with commas
    */
-  default Topic topic(String patterns) {
-    throw new UnsupportedOperationException("this implementation has no topics");
-  }
+  Topic topic(String patterns);
 
   /**
    * Returns the topics that the node keeps and the token may read, ordered by name. Beyond 10,000
    * pairs of topic and origin, it leaves out the longest idle ones. {@link #topics(String, String,
    * int)} reaches them all.
    */
-  default CompletionStage<List<TopicStatistics>> topics() {
-    throw new UnsupportedOperationException("this implementation has no topics");
-  }
+  CompletionStage<List<TopicStatistics>> topics();
 
   /**
    * Returns a page of those topics.
@@ -117,27 +113,21 @@ public interface Peer extends AutoCloseable {
    * @param after {@link TopicPage#next} of the previous page; empty for the first one
    * @param limit the most topics, from 1 to 1,000
    */
-  default CompletionStage<TopicPage> topics(String patterns, String after, int limit) {
-    throw new UnsupportedOperationException("this implementation has no topics");
-  }
+  CompletionStage<TopicPage> topics(String patterns, String after, int limit);
 
   /**
    * Returns the node's own table of values in a topic.
    *
    * @param topic one name, such as {@code all.prices}
    */
-  default Values values(String topic) {
-    throw new UnsupportedOperationException("this implementation has no tables of values");
-  }
+  Values values(String topic);
 
   /**
    * Returns the node's copy of an origin's table, for reading.
    *
    * @param origin the certified name of a member, or a full ID
    */
-  default Values values(String topic, String origin) {
-    throw new UnsupportedOperationException("this implementation has no tables of values");
-  }
+  Values values(String topic, String origin);
 
   /** Returns the node's subscribers, ordered by name. */
   CompletionStage<List<SubscriberStatus>> subscribers();

@@ -32,10 +32,8 @@ public interface Transport {
   CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(List<byte[]> transactions);
 
   /** Publishes messages, all or none, and returns the receipt of the first. */
-  default CompletableFuture<PublishReceipt> publish(
-      String topic, List<OutgoingMessage> messages, String key, Wait wait) {
-    throw new UnsupportedOperationException("this transport has no topics");
-  }
+  CompletableFuture<PublishReceipt> publish(
+      String topic, List<OutgoingMessage> messages, String key, Wait wait);
 
   /** Messages that share an idempotency key, and are published all or none. */
   record Group(String key, List<OutgoingMessage> messages) {}
@@ -51,32 +49,22 @@ public interface Transport {
    *
    * @param onStored gets the outcomes before a wait for copies, and must not block
    */
-  default CompletableFuture<List<Outcome>> publishAll(
-      List<Batch> batches, Wait wait, java.util.function.Consumer<List<Outcome>> onStored) {
-    throw new UnsupportedOperationException("this transport has no topics");
-  }
+  CompletableFuture<List<Outcome>> publishAll(
+      List<Batch> batches, Wait wait, java.util.function.Consumer<List<Outcome>> onStored);
 
   /** Lists the topics. */
-  default CompletableFuture<List<TopicStatistics>> topics() {
-    throw new UnsupportedOperationException("this transport has no topics");
-  }
+  CompletableFuture<List<TopicStatistics>> topics();
 
   /** Lists a page of the topics. */
-  default CompletableFuture<TopicPage> topicPage(String patterns, String after, int limit) {
-    throw new UnsupportedOperationException("this transport has no topics");
-  }
+  CompletableFuture<TopicPage> topicPage(String patterns, String after, int limit);
 
   /** Replaces the node's own table of values. The last known version is 0 if there is none. */
-  default CompletableFuture<ValuesReceipt> replaceValues(
-      String topic, Map<String, byte[]> values, long knownVersion) {
-    throw new UnsupportedOperationException("this transport has no tables of values");
-  }
+  CompletableFuture<ValuesReceipt> replaceValues(
+      String topic, Map<String, byte[]> values, long knownVersion);
 
   /** Changes the node's own table of values. An empty Optional deletes its key. */
-  default CompletableFuture<ValuesReceipt> updateValues(
-      String topic, Map<String, Optional<byte[]>> changes) {
-    throw new UnsupportedOperationException("this transport has no tables of values");
-  }
+  CompletableFuture<ValuesReceipt> updateValues(
+      String topic, Map<String, Optional<byte[]>> changes);
 
   /**
    * Returns a table of values, or fails with {@link PeerException.TableUnknown}.
@@ -84,9 +72,7 @@ public interface Transport {
    * @param origin empty for the node itself
    * @param key the only key to return; empty for all
    */
-  default CompletableFuture<ValueTable> readValues(String topic, String origin, String key) {
-    throw new UnsupportedOperationException("this transport has no tables of values");
-  }
+  CompletableFuture<ValueTable> readValues(String topic, String origin, String key);
 
   /**
    * Waits some seconds for a table to change or to be confirmed. It fails like {@link #readValues}.
@@ -94,10 +80,8 @@ public interface Transport {
    * @param seen the last state, whose values are ignored; empty to wait for an unknown table
    * @return empty if there is no news
    */
-  default CompletableFuture<Optional<TableUpdate>> watchValues(
-      String topic, String origin, Optional<ValueTable> seen) {
-    throw new UnsupportedOperationException("this transport has no tables of values");
-  }
+  CompletableFuture<Optional<TableUpdate>> watchValues(
+      String topic, String origin, Optional<ValueTable> seen);
 
   /**
    * A new state of a table.
@@ -117,10 +101,8 @@ public interface Transport {
   }
 
   /** Does the same, and may let the node only count the item if its origin has used its share. */
-  default CompletableFuture<?> reject(
-      String subscriber, long position, String reason, boolean countsExcess) {
-    throw new UnsupportedOperationException("this transport has no topics");
-  }
+  CompletableFuture<?> reject(
+      String subscriber, long position, String reason, boolean countsExcess);
 
   /** Returns the bytes of a transaction, or fails with {@link PeerException.NotFound}. */
   CompletableFuture<byte[]> find(String hash);
@@ -161,10 +143,7 @@ public interface Transport {
   }
 
   /** Changes the topics of a subscriber. */
-  default CompletableFuture<?> changeTopics(
-      String subscriber, String topics, boolean withStrangers) {
-    throw new UnsupportedOperationException("this transport has no topics");
-  }
+  CompletableFuture<?> changeTopics(String subscriber, String topics, boolean withStrangers);
 
   /** Records a verdict on a transaction. */
   CompletableFuture<?> judge(String hash, Verdict verdict);

@@ -56,6 +56,12 @@ final class Deliveries {
             new byte[0],
             missing,
             Optional.empty(),
+            false,
+            "",
+            0,
+            false,
+            Message.KeyStatus.UNKNOWN,
+            Optional.empty(),
             false));
   }
 

@@ -236,7 +236,9 @@ final class WebhookSinkTest {
             "sale-1",
             2,
             true,
-            Message.KeyStatus.RETIRED);
+            Message.KeyStatus.RETIRED,
+            Optional.empty(),
+            false);
 
     assertThat(MessageFormat.cloudEventHeaders(message))
         .containsEntry("ce-sorchaidempotencykey", "sale-1")

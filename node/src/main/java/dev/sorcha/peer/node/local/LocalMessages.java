@@ -111,13 +111,6 @@ final class LocalMessages {
   }
 
   static Message of(OpenedMessage opened) {
-    Message message = withoutDeadline(opened);
-    return opened.expiresAt() == 0
-        ? message
-        : message.withExpiry(Instant.ofEpochMilli(opened.expiresAt()), opened.isExpired());
-  }
-
-  private static Message withoutDeadline(OpenedMessage opened) {
     TopicJson.Message json = TopicJson.Message.withoutPayload(opened);
     return new Message(
         json.position(),
@@ -142,7 +135,11 @@ final class LocalMessages {
         opened.idempotencyKey(),
         Objects.requireNonNullElse(json.requestIndex(), 0),
         opened.beganEarlier(),
-        Message.KeyStatus.of(opened.keyStatus().word()));
+        Message.KeyStatus.of(opened.keyStatus().word()),
+        opened.expiresAt() == 0
+            ? Optional.empty()
+            : Optional.of(Instant.ofEpochMilli(opened.expiresAt())),
+        opened.expiresAt() != 0 && opened.isExpired());
   }
 
   static TopicPage topics(Services services, TopicQuery query) {
