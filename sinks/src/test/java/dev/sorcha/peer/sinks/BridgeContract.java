@@ -152,8 +152,7 @@ abstract class BridgeContract {
     TestNode node =
         keep(TestNetwork.of(1)
                 .withApi()
-                .with(
-                    (_, changes) -> changes.gossip = changes.gossip.withMaxTransactionBytes(32_768))
+                .set("TransactionDistribution.MaxTransactionSize", "32768")
                 .start())
             .node(0);
     Program bridge = bridge(settings(node, broker.url(), READINGS));

@@ -12,6 +12,7 @@ import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.sinks.DestinationException.Kind;
+import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -284,7 +285,7 @@ final class ForwarderTest {
             batch -> {
               if (batch.contains("outage") && !hasFailed.getAndSet(true)) {
                 stored.clear();
-                NodeServices.of(network.node(0).peer())
+                NodeServices.of(SinkNodes.running(network.node(0)))
                     .subscriberControl()
                     .move("sink", new StartPoint.After(0, ""));
                 throw new IOException("the database is lost");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.sorcha.peer.client.PeerClient;
-import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.support.Command;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;
@@ -119,11 +118,7 @@ final class MqttBridgeIT extends BridgeContract {
   void fullOutboxAndWrongTokenMakeTheRouteWaitWithoutALoss() throws Exception {
     Mosquitto broker = broker("");
     TestNetwork network =
-        keep(
-            TestNetwork.of(2)
-                .withApi()
-                .with((_, changes) -> changes.outbox = OutboxConfig.DEFAULT.withMaxEntries(1))
-                .start());
+        keep(TestNetwork.of(2).withApi().set("OfflineMode.MaxQueueSize", "1").start());
     TestNode node = network.node(0);
     network.cut(0);
     node.publish("other", "fills the outbox");

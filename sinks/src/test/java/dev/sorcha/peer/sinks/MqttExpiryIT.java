@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.node.NodeServices;
+import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class MqttExpiryIT {
       assertThat(Long.parseLong(lines.getFirst().substring("hour:".length())))
           .isBetween(3_300L, 3_599L);
       assertThat(lines.getLast()).isEqualTo("plain:");
-      var services = NodeServices.of(rig.node.peer());
+      var services = NodeServices.of(SinkNodes.running(rig.node));
       until(() -> services.subscriberControl().views().getFirst().expired() == 2);
       assertThat(services.rejections().list("mqtt", 0)).isEmpty();
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.node.config.RepeatInterval;
 import dev.sorcha.peer.node.config.RetentionSettings;
 import dev.sorcha.peer.node.config.TopicSettings;
+import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;
 import java.nio.file.Path;
@@ -31,16 +32,21 @@ final class MqttNewSiteIT {
 
   @RegisterExtension
   final TestNetwork network =
-      TestNetwork.of(1)
-          .withApi()
-          .with((_, changes) -> {
-            TopicSettings usual = changes.topics;
-            changes.topics =
-                new TopicSettings(
-                    usual.maxWait(), usual.retryWindow(), usual.priority(), List.of(TOPIC), REPEAT);
-            changes.cacheTtl = RETENTION;
-            changes.retention = RetentionSettings.DEFAULT.withOwnAge(RETENTION);
-          });
+      SinkNodes.network(
+              1,
+              (_, changes) -> {
+                TopicSettings usual = changes.topics;
+                changes.topics =
+                    new TopicSettings(
+                        usual.maxWait(),
+                        usual.retryWindow(),
+                        usual.priority(),
+                        List.of(TOPIC),
+                        REPEAT);
+                changes.cacheTtl = RETENTION;
+                changes.retention = RetentionSettings.DEFAULT.withOwnAge(RETENTION);
+              })
+          .withApi();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path root;

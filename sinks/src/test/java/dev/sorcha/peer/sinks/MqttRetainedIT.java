@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.client.Values;
-import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.sinks.StrictBroker.Publication;
 import dev.sorcha.peer.support.ApiClient;
+import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;
 import java.nio.file.Files;
@@ -39,19 +39,7 @@ final class MqttRetainedIT {
       "  from-broker: [{filters: '#', topic: state, retain: true}]\n";
 
   @RegisterExtension
-  final TestNetwork network =
-      TestNetwork.of(1)
-          .withApi()
-          .with((_, changes) -> {
-            TopicSettings usual = changes.topics;
-            changes.topics =
-                new TopicSettings(
-                    usual.maxWait(),
-                    usual.retryWindow(),
-                    usual.priority(),
-                    List.of("prices", "state"),
-                    usual.valuesRepeat());
-          });
+  final TestNetwork network = TestNetwork.of(1).withApi().set("Topics.Values", "prices,state");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path root;
@@ -173,7 +161,7 @@ final class MqttRetainedIT {
       awaitTable(state, Map.of("pump", "new"));
 
       // The loss of this file pauses the table, as a restore does.
-      network.node(0).peer().close();
+      SinkNodes.running(network.node(0)).close();
       for (String suffix : List.of("", "-wal", "-shm")) {
         Files.deleteIfExists(rig.node.dataFolder().resolve("values.db" + suffix));
       }

@@ -13,6 +13,7 @@ import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.sinks.Destination.Entry;
 import dev.sorcha.peer.sinks.Destination.Stored;
 import dev.sorcha.peer.support.Command;
+import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ final class SinksIT {
   /** Restarts the node as if it had lost the end of its log, and submits two transactions. */
   private List<Entry> submitAfterALoss(List<Entry> accepted) throws Exception {
     long last = accepted.getLast().sequence();
-    network.node(0).peer().close();
+    SinkNodes.running(network.node(0)).close();
     Files.writeString(
         network.node(0).dataFolder().resolve("sequence.mark"),
         String.format(Locale.ROOT, "%019d\n", 50_000));
@@ -120,7 +121,7 @@ final class SinksIT {
     List<Entry> afterTheLoss = submitAfterALoss(accepted);
     sink.awaitText("sorcha-peer subscribers resume archive", 1);
     assertThat(folder.entries()).as("until the operator has accepted the loss").isEqualTo(accepted);
-    NodeServices.of(network.node(0).peer()).subscribers().resume("archive");
+    NodeServices.of(SinkNodes.running(network.node(0))).subscribers().resume("archive");
     accepted.addAll(afterTheLoss);
     awaitAll(accepted, folder);
 

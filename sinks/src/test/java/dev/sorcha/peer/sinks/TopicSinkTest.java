@@ -21,6 +21,7 @@ import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.support.ApiClient;
+import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +84,7 @@ final class TopicSinkTest {
 
   /** Restarts the first node without its index and bookmarks, so that it repeats all messages. */
   static void rebuildIndex(TestNetwork network) throws IOException {
-    network.node(0).peer().close();
+    SinkNodes.running(network.node(0)).close();
     try (Stream<Path> files = Files.walk(network.node(0).dataFolder())) {
       List<Path> index =
           files.filter(it -> it.getFileName().toString().startsWith("topics.db")).toList();
@@ -143,7 +144,7 @@ final class TopicSinkTest {
 
     erp.consume(delivery -> erp.reject(delivery, "unusable").toCompletableFuture().get());
 
-    var subscribers = NodeServices.of(network.node(0).peer()).subscriberControl();
+    var subscribers = NodeServices.of(SinkNodes.running(network.node(0))).subscriberControl();
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> subscribers.views().getFirst().rejectedWithoutCopy() == 1);
@@ -233,7 +234,7 @@ final class TopicSinkTest {
     await().atMost(Duration.ofMinutes(1)).until(() -> stored.contains("last"));
     assertThat(stored).doesNotContain("early", "past");
     assertThat(rejections("erp").get("rejections")).isEmpty();
-    var subscribers = NodeServices.of(network.node(0).peer()).subscriberControl();
+    var subscribers = NodeServices.of(SinkNodes.running(network.node(0))).subscriberControl();
     await().until(() -> subscribers.views().getFirst().expired() == 3 - stored.size());
   }
 
@@ -245,7 +246,7 @@ final class TopicSinkTest {
     awaitLines("replay/messages", "4");
     await().until(() -> client.subscribers().toCompletableFuture().join().getFirst().behind() == 0);
 
-    NodeServices.of(network.node(0).peer())
+    NodeServices.of(SinkNodes.running(network.node(0)))
         .subscriberControl()
         .move("replay", new StartPoint.After(0, ""));
     network.node(0).publish("stock", "3");
@@ -263,7 +264,7 @@ final class TopicSinkTest {
     started.getFirst().stop();
     first.get();
 
-    NodeServices.of(network.node(0).peer())
+    NodeServices.of(SinkNodes.running(network.node(0)))
         .subscriberControl()
         .move("replay", new StartPoint.After(0, ""));
     network.restart(0);
@@ -277,7 +278,7 @@ final class TopicSinkTest {
 
   @Test
   void retryAfterANewerMessageIsWrittenAsLate() throws Exception {
-    var services = NodeServices.of(network.node(0).peer());
+    var services = NodeServices.of(SinkNodes.running(network.node(0)));
     client.topic("stock").subscriber("erp").consume(_ -> {}).close();
     publish("stock", "5");
     publish("stock", "3");
@@ -295,7 +296,7 @@ final class TopicSinkTest {
   @Test
   void gapThatIsReportedEarlyIsWrittenWithTheNextMessage() throws Exception {
     publish("stock", "5");
-    network.node(0).peer().close();
+    SinkNodes.running(network.node(0)).close();
     Files.writeString(
         network.node(0).dataFolder().resolve("sequence.mark"),
         String.format(Locale.ROOT, "%019d\n", 50_000));

@@ -102,6 +102,7 @@ public final class TestNetwork
   private volatile FaultInjector faults = FaultInjector.immediate();
   private final Map<TxId, TestNode> submissions = new LinkedHashMap<>();
   private final Map<Integer, Thread> dying = new ConcurrentHashMap<>();
+  private final NodeKeys keys = new NodeKeys();
   private BiConsumer<Integer, NodeSettings.Changes> settings = (number, changes) -> {};
   private Optional<Path> folder = Optional.empty();
 
@@ -130,11 +131,24 @@ public final class TestNetwork
   }
 
   /**
-   * Changes the settings of the nodes.
+   * Sets a key of {@code docs/reference/configuration.md} for every node that starts afterwards.
+   *
+   * @param key such as {@code Topics.Values}
+   * @param value as in a file; entries of a list separated by commas
+   * @throws IllegalArgumentException if the key or the value is wrong, or if the network chooses it
+   *     itself, like the names, folders and ports
+   */
+  public TestNetwork set(String key, String value) {
+    keys.set(key, value);
+    return this;
+  }
+
+  /**
+   * Changes the internal settings of the nodes.
    *
    * @param change gets the number of each node, from 0, and its settings
    */
-  public TestNetwork with(BiConsumer<Integer, NodeSettings.Changes> change) {
+  TestNetwork with(BiConsumer<Integer, NodeSettings.Changes> change) {
     settings = settings.andThen(change);
     return this;
   }
@@ -239,7 +253,7 @@ public final class TestNetwork
    */
   private PeerNode run(int number, List<Integer> known) throws StartException {
     NodeSettings chosen =
-        NodeSettings.defaults(nameOf(number), folderOf(number))
+        keys.settingsOf(nameOf(number), folderOf(number))
             .with(changes -> {
               changes.listenHost = LOOPBACK;
               changes.anyPorts();

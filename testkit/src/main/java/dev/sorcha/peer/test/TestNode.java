@@ -58,7 +58,7 @@ public final class TestNode {
   }
 
   /** Returns the running node itself. A restart replaces it. */
-  public PeerNode peer() {
+  PeerNode peer() {
     return running;
   }
 

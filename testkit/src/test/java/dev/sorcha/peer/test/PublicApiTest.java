@@ -106,9 +106,8 @@ final class PublicApiTest {
       test.TestNode
       """;
 
-  /** Types of other packages in signatures. The last two are for tests that need more. */
-  private static final List<String> MENTIONED =
-      List.of("node.StartException", "node.PeerNode", "node.config.NodeSettings$Changes");
+  /** Types of other packages in signatures. */
+  private static final List<String> MENTIONED = List.of("node.StartException");
 
   @Test
   void packagesForApplicationsHaveOnlyTheListedTypes() throws Exception {

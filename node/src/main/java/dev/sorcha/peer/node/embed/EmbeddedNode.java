@@ -4,7 +4,6 @@ import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
-import dev.sorcha.peer.node.config.AddressSettings;
 import dev.sorcha.peer.node.config.ConfigException;
 import dev.sorcha.peer.node.config.ConfigOptions;
 import dev.sorcha.peer.node.config.Configuration;
@@ -166,7 +165,7 @@ public final class EmbeddedNode implements AutoCloseable {
      * @param value as in a file; entries of a list separated by commas
      */
     public Builder set(String key, String value) {
-      keys.put("PeerService__" + key.replace(".", "__"), value);
+      keys.put(Configuration.variableOf(key), value);
       return this;
     }
 
@@ -186,34 +185,14 @@ public final class EmbeddedNode implements AutoCloseable {
             file.isPresent()
                 ? Configuration.of(file.get(), keys, options)
                 : Configuration.of(keys, options);
-        return new EmbeddedNode(PeerNode.start(settings(configuration), StartupLog.SILENT));
+        NodeSettings settings =
+            configuration
+                .withoutDefaultServers()
+                .with(changes -> changes.localListeners = localApi);
+        return new EmbeddedNode(PeerNode.start(settings, StartupLog.SILENT));
       } catch (ConfigException wrong) {
         throw new IllegalArgumentException(wrong.getMessage(), wrong);
       }
-    }
-
-    private NodeSettings settings(Configuration configuration) {
-      AddressSettings asked = configuration.settings().address();
-      AddressSettings named =
-          new AddressSettings(
-              isNamed(configuration, "StunServers") ? asked.stunServers() : List.of(),
-              isNamed(configuration, "HttpLookupServices") ? asked.httpServices() : List.of(),
-              asked.portMapping(),
-              asked.preferIpv6(),
-              asked.frontEnds());
-      return configuration
-          .settings()
-          .with(changes -> {
-            changes.address = named;
-            changes.localListeners = localApi;
-          });
-    }
-
-    private static boolean isNamed(Configuration configuration, String key) {
-      return configuration
-          .origin("NetworkAddress." + key)
-          .filter(setting -> !setting.origin().equals("default"))
-          .isPresent();
     }
   }
 }

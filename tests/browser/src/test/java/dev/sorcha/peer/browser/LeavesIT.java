@@ -6,6 +6,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNode;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -42,7 +43,7 @@ final class LeavesIT {
       assertThat(tile).containsText("1 of 1 online");
       assertThat(tile).containsText("none lacks a message");
 
-      shop.peer().close();
+      BrowserNodes.running(shop).close();
       nodes.first().publish("prices", "2");
       // The leaf may have stopped before it acknowledged the first price.
       assertThat(tile).containsText(Pattern.compile("1 leaf lacks [12] message"));

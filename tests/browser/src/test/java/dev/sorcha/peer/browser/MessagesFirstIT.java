@@ -7,6 +7,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +42,7 @@ final class MessagesFirstIT {
     page =
         PrivateNodes.open(chromium.context(Chromium.look(1_280, ColorScheme.LIGHT)), nodes.first());
     assertThat(page.locator(".tiles")).containsText("Nobody");
-    shop.peer().close();
+    BrowserNodes.running(shop).close();
     nodes.post(
         "topics/sales/batch",
         IntStream.range(100, 220)

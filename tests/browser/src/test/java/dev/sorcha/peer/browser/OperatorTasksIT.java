@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNode;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,7 +39,7 @@ final class OperatorTasksIT {
 
   private static Page signIn(TestNode node) {
     Page page = chromium.context(Chromium.look(1_280, ColorScheme.LIGHT)).newPage();
-    page.navigate(node.peer().signInLink().orElseThrow().toString());
+    page.navigate(BrowserNodes.running(node).signInLink().orElseThrow().toString());
     Chromium.awaitLive(page);
     return page;
   }

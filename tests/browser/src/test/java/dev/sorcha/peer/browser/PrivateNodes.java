@@ -6,6 +6,7 @@ import com.microsoft.playwright.Page;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class PrivateNodes implements AutoCloseable {
 
   /** Starts the first node. The settings of each node can be changed by its number. */
   PrivateNodes(BiConsumer<Integer, NodeSettings.Changes> settings) {
-    network = TestNetwork.of(1).withApi().with(settings).with(this::prepareFolder).start();
+    network = BrowserNodes.network(1, settings.andThen(this::prepareFolder)).withApi().start();
   }
 
   private void prepareFolder(int number, NodeSettings.Changes changes) {
@@ -50,7 +51,7 @@ final class PrivateNodes implements AutoCloseable {
   TestNode join(String line) {
     invitation = line;
     TestNode node = network.join();
-    network.await(() -> node.peer().status().join().reachable() > 0);
+    network.await(() -> BrowserNodes.running(node).status().join().reachable() > 0);
     return node;
   }
 
@@ -86,7 +87,7 @@ final class PrivateNodes implements AutoCloseable {
   /** Signs in at a node . */
   static Page open(BrowserContext context, TestNode node) {
     Page page = context.newPage();
-    page.navigate(node.peer().signInLink().orElseThrow().toString());
+    page.navigate(BrowserNodes.running(node).signInLink().orElseThrow().toString());
     Chromium.awaitLive(page);
 
     return page;

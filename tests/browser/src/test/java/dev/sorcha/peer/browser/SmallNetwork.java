@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.config.ConfigOptions;
 import dev.sorcha.peer.node.config.Configuration;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.facts.Setting;
+import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;
 import java.time.Duration;
@@ -26,7 +27,7 @@ final class SmallNetwork implements AutoCloseable {
 
   private static final int REFUSED_ABOVE = 2_048;
 
-  private final TestNetwork nodes = TestNetwork.of(5).with(SmallNetwork::configure).start();
+  private final TestNetwork nodes = BrowserNodes.network(5, SmallNetwork::configure).start();
   private final Random random = new Random(8);
 
   private static void configure(int number, NodeSettings.Changes changes) {
@@ -70,11 +71,11 @@ final class SmallNetwork implements AutoCloseable {
 
   /** A link that signs a browser in. */
   String signInLink() {
-    return alder().peer().signInLink().orElseThrow().toString();
+    return BrowserNodes.running(alder()).signInLink().orElseThrow().toString();
   }
 
   NodeStatus status() {
-    return alder().peer().status().join();
+    return BrowserNodes.running(alder()).status().join();
   }
 
   /** Submits so many at the first node, and returns their hashes. */

@@ -10,6 +10,7 @@ import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.Topic;
+import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,7 @@ final class TopicPagesIT {
         TestNetwork network = TestNetwork.of(1).withApi().start();
         Peer peer = network.node(0).connect()) {
       Page page = chromium.context(Chromium.look(1_280, ColorScheme.LIGHT)).newPage();
-      page.navigate(network.node(0).peer().signInLink().orElseThrow().toString());
+      page.navigate(BrowserNodes.running(network.node(0)).signInLink().orElseThrow().toString());
       page.locator(".nav >> text=Topics").click();
       assertThat(page.locator(".empty")).containsText("sorcha-peer publish");
 

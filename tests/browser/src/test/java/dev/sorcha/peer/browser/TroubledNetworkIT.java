@@ -8,6 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -81,7 +82,7 @@ final class TroubledNetworkIT {
       TestNode stuck = nodes.admit("accounts");
       nodes.network().awaitLinked();
       Page page = chromium.context(Chromium.look(1_280, ColorScheme.LIGHT)).newPage();
-      page.navigate(observer.peer().signInLink().orElseThrow().toString());
+      page.navigate(BrowserNodes.running(observer).signInLink().orElseThrow().toString());
       assertThat(page.locator("main")).containsText("Nobody", EVENTUALLY);
       assertThat(page.locator(".who-name")).hasText("office");
       page.locator(".nav >> text=Topology").click();

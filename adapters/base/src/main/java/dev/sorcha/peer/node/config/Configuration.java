@@ -107,6 +107,31 @@ public record Configuration(
     return origins.stream().filter(setting -> setting.key().equals(key)).findFirst();
   }
 
+  /**
+   * Returns the name of the environment variable that sets a key, such as {@code Topics.Values}.
+   */
+  public static String variableOf(String key) {
+    return "PeerService__" + key.replace(".", "__");
+  }
+
+  /** Returns the settings of a node that asks only the named servers for its own address. */
+  public NodeSettings withoutDefaultServers() {
+    AddressSettings asked = settings.address();
+    AddressSettings named =
+        new AddressSettings(
+            isSet(Keys.STUN_SERVERS.path()) ? asked.stunServers() : List.of(),
+            isSet(Keys.HTTP_LOOKUP_SERVICES.path()) ? asked.httpServices() : List.of(),
+            asked.portMapping(),
+            asked.preferIpv6(),
+            asked.frontEnds());
+    return settings.with(changes -> changes.address = named);
+  }
+
+  /** Whether a key has its value from anything but the defaults. */
+  public boolean isSet(String key) {
+    return origin(key).filter(setting -> !setting.origin().equals("default")).isPresent();
+  }
+
   /** Whether the file sets anything. */
   public boolean isFrom(Path file) {
     return origins.stream().anyMatch(setting -> setting.origin().startsWith(file + ":"));
