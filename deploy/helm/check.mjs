@@ -190,11 +190,6 @@ const BEHAVIOUR = {
     const required = ["sorcha-peer", "pod.sorcha-peer-peers"].flatMap((host) => [host, `${host}.ns.svc`]);
     assert.deepEqual(names(env.PeerService__Api__HostNames), [...required, "pod.example"]);
   },
-  "an image of 0.1.0 gets no key that it would refuse"() {
-    const { env } = installation({ image: { tag: "0.1.0" } });
-    assert.equal(env.PeerService__Api__OptionalHostNames, undefined);
-    assert.equal(env.PeerService__Api__HostNames.split(",").length, 12);
-  },
   "a name alone gives a private network whose manifests hold no key and never change"() {
     const { env, secret, ofKind } = installation(PRIVATE);
     assert.equal(env.PeerService__Network, "acme");

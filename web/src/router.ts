@@ -4,17 +4,6 @@ import { base } from './base';
 /** The path of the page as on the node itself, without a proxy's prefix. */
 const here = () => location.pathname.slice(base.length);
 
-/** Pages that were merged or renamed, with the pages that have their content now. */
-const MOVED = new Map([
-  ['members', 'peers'],
-  ['network', 'peers'],
-  ['health', 'peers'],
-  ['propagation', 'transactions'],
-  ['queue', 'outbox'],
-]);
-
-history.replaceState(null, '', base + here().replace(/(?<=^\/admin\/)[^/]+/, (page) => MOVED.get(page) ?? page) + location.search + location.hash);
-
 const location_ = signal(here());
 
 /** The segments after /admin: ["peers"], ["peers", ID]. */

@@ -107,10 +107,6 @@ missing, which invalidates its clients' copies. Only the names that every releas
 {{- $settings := include "sorcha-peer.settings" . | fromJson -}}
 {{- $required := list $name (print $name ".$(POD_NAMESPACE).svc") $pod (print $pod ".$(POD_NAMESPACE).svc") -}}
 {{- $variables := dict "HostNames" $required "OptionalHostNames" (list (include "sorcha-peer.dnsNames" .)) -}}
-{{- if eq (toString .Values.image.tag) "0.1.0" -}}
-  {{- /* That version would refuse the optional names as an unknown key. */ -}}
-  {{- $variables = dict "HostNames" $variables.OptionalHostNames -}}
-{{- end -}}
 {{- range $key, $names := $variables }}
 {{- $names = concat $names (get $settings (lower (print "api." $key)) | default list | join "," | list | compact) }}
 - name: PeerService__Api__{{ $key }}

@@ -41,7 +41,8 @@ final class LeafCommandsIT {
   void leafPublishesOnlyWithinItsPresentRights() {
     TestNode shop = members.joinLeaf("to.{name}.*", "sales.*");
     assertThat(run("rights").out()).containsPattern("member-1 +to.member-1.\\* +sales.\\*");
-    assertThat(run("members").out()).containsPattern("member-1 +leaf");
+    assertThat(CommandRun.of(network.node(0), "members", "--certificates").out())
+        .containsPattern("member-1 +leaf");
 
     network.awaitAt(shop.publish("sales.north", "sold"), 0);
     assertThatThrownBy(() -> shop.publish("prices", "1"))

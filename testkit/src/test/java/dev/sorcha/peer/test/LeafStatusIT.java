@@ -52,7 +52,7 @@ final class LeafStatusIT {
     assertThat(run(hub, "members --output json"))
         .contains("member.leaf-away")
         .doesNotContain("member.left", "member.silent");
-    assertThat(run(hub, "network members")).containsPattern("member-1 +leaf .* online");
+    assertThat(run(hub, "members --certificates")).containsPattern("member-1 +leaf .* online");
     assertThat(run(open, "members"))
         .contains("This leaf reaches 1 hub")
         .doesNotContain("member-2", "no summary");

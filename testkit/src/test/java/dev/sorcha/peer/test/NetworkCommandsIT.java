@@ -67,7 +67,8 @@ final class NetworkCommandsIT {
         .hasMessageContaining("withdrawn");
     network.await(() -> output(1, "invitations").isEmpty());
     assertThat(output(1, "invitations --all")).containsPattern("site .* withdrawn");
-    assertThat(output(1, "members")).contains("site-1");
+    assertThat(CommandRun.of(network.node(1), "members", "--certificates").out())
+        .contains("site-1");
   }
 
   @Test
@@ -108,7 +109,8 @@ final class NetworkCommandsIT {
   @Test
   void memberCanBeRemovedByTheIdThatTheTableShows() {
     String shown = network.node(1).id().substring(0, 10);
-    assertThat(output(0, "members")).contains(" " + shown + " ");
+    assertThat(CommandRun.of(network.node(0), "members", "--certificates").out())
+        .contains(" " + shown + " ");
 
     assertThat(output(0, "remove " + shown)).startsWith("removed  member-1");
   }

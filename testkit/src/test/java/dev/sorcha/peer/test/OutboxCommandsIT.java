@@ -104,12 +104,12 @@ final class OutboxCommandsIT {
         .isEqualTo(
             hash("alone") + "  queued  held by 0 of 0 connected peers, confirmed on disk by 0");
     assertThat(run.err()).contains("0 of 1 transaction reached this spread in 1 s", "continues");
-    assertThat(lonely("queue").out())
+    assertThat(lonely("outbox").out())
         .contains(hash("alone").substring(0, 10), "queued", "no peer is connected");
     assertThat(lonely("status").lines())
         .anyMatch(line -> line.matches("submitted  \\d+ transactions? on (its|their) way.*"));
     assertThat(lonely("tx", hash("alone").substring(0, 10)).out()).contains(hash("alone"));
-    assertThat(lonely("queue", "--output", "json").out())
+    assertThat(lonely("outbox", "--output", "json").out())
         .startsWith("{\"schema\":\"queue/v1\"")
         .contains("\"capacity\":2", "\"hash\":\"" + hash("alone"));
   }

@@ -139,8 +139,7 @@ final class CommandCatalog {
                   new Entry("help", HelpCommand.class),
                   new Entry("manual", ManualCommand.class),
                   new Entry("completion", CompletionCommand.class),
-                  new Entry("version", VersionCommand.class))),
-          new Group("Earlier names", List.of(new Entry("queue", OutboxCommand.class))));
+                  new Entry("version", VersionCommand.class))));
 
   private static final List<Group> GROUPS =
       Stream.concat(EVERYDAY.stream(), FURTHER.stream()).toList();
@@ -162,8 +161,7 @@ final class CommandCatalog {
     String first = arguments.length == 0 || ABOUT_ALL.contains(arguments[0]) ? "" : arguments[0];
     List<Entry> called = COMMANDS.stream().filter(entry -> entry.name().equals(first)).toList();
     for (Entry entry : called.isEmpty() ? COMMANDS : called) {
-      root.addSubcommand(
-          entry.name(), Subcommand.parser(entry.type(), console).setCommandName(entry.name()));
+      root.addSubcommand(entry.name(), Subcommand.parser(entry.type(), console));
     }
   }
 

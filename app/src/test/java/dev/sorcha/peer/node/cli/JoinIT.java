@@ -434,7 +434,7 @@ final class JoinIT {
 
     assertThat(printed.getFirst()).contains(names.getFirst()).doesNotContain("new key");
     assertThat(printed.getLast()).contains("joined as '" + names.getLast() + "' with the new key");
-    assertThat(done("first", "network", "members")).contains(names);
+    assertThat(done("first", "members", "--certificates")).contains(names);
     assertThat(nodes.start(names.getFirst(), _ -> {}).id()).isEqualTo(image.id());
     PeerNode second = nodes.start(names.getLast(), _ -> {});
     assertThat(second.id()).isNotEqualTo(image.id());

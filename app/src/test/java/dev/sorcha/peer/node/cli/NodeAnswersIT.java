@@ -113,7 +113,7 @@ final class NodeAnswersIT {
         "/api/v1/queue",
         "{\"waiting\":3,\"capacity\":9,\"entries\":[{\"stage\":\"queued\"},{\"stage\":\"offered\"},{\"stage\":\"confirming\"}]}");
 
-    assertThat(run("queue").lines())
+    assertThat(run("outbox").lines())
         .satisfiesExactly(
             heading -> assertThat(heading).endsWith("REASON"),
             queued -> assertThat(queued).endsWith("no peer is connected"),

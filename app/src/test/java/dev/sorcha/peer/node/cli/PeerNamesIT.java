@@ -72,19 +72,13 @@ final class PeerNamesIT {
   }
 
   @Test
-  void nameInASharedSummarySelectsAPeerToPing() {
+  void nameInASharedSummarySelectsNoPeerToPing() {
     String claimant = add("111111", "lab", false);
     node.answer(
         "/api/v1/network/status",
         "{\"sharing\":true,\"members\":[{\"id\":\"%s\",\"summary\":{}}]}".formatted(claimant));
-    node.answer(
-        "/api/v1/peers/" + claimant + "/ping",
-        "{\"id\":\"%s\",\"name\":\"lab\",\"reply\":true}".formatted(claimant));
 
-    assertThat(run("ping lab").out()).startsWith("reply from \"lab\"? 1111110000");
-
-    String namesake = add("222222", "lab", false);
-    assertThat(run("ping lab").err()).contains("is not a certified name", claimant, namesake);
+    assertThat(run("ping lab").err()).contains("is not a certified name", claimant);
   }
 
   @Test

@@ -7,7 +7,6 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.Media;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -100,26 +99,6 @@ final class ViewsIT {
     STAGE.open(page, "peers?filter=warehouse");
     assertThat(page.locator("tbody tr[data-row]")).hasCount(1);
     assertThat(page.locator("tbody .peer-name")).hasText("warehouse");
-  }
-
-  @Test
-  void addressesOfFormerPagesLeadToTheirContent() {
-    Page page = STAGE.signedIn();
-    Map.of(
-            "members?show=attention",
-            "peers?show=attention",
-            "network",
-            "peers",
-            "health",
-            "peers",
-            "queue?tab=dead",
-            "outbox?tab=dead",
-            "propagation/abcdef",
-            "transactions/abcdef")
-        .forEach((former, present) -> {
-          STAGE.open(page, former);
-          assertThat(page).hasURL(STAGE.network().origin() + "/admin/" + present);
-        });
   }
 
   @Test

@@ -89,9 +89,9 @@ final class NetworkStatusIT {
           assertThat(problems(route(0))).isEqualTo(expected);
           assertThat(problems(route(1))).isEqualTo(expected);
         });
-    String json = command("watcher", "network", "status", "--output", "json").out();
+    String json = command("watcher", "members", "--output", "json").out();
     assertThat(problems(JsonMapper.shared().readTree(json))).isEqualTo(expected);
-    CommandRun text = command("watcher", "network", "status");
+    CommandRun text = command("watcher", "members");
     assertThat(text.lines()).allMatch(line -> line.length() <= 80);
     assertThat(text.out())
         .startsWith("5 of 7 members need attention")
@@ -100,7 +100,7 @@ final class NetworkStatusIT {
         .containsPattern("critical +full-disk \\w{10}: Disk is almost full")
         .containsPattern("warning +stuck \\w{10}: A subscriber is stuck\\s+.* billing")
         .containsPattern("never-started +\\w{10} +unverified ");
-    assertThat(command("watcher", "network", "members").out())
+    assertThat(command("watcher", "members", "--certificates").out())
         .containsPattern("never-started .* unverified");
   }
 

@@ -94,7 +94,7 @@ final class NetworksPageIT {
   private void start(NetLab lab, String host, String line) {
     lab.spawn(host, host + "-node", "sh", "-c", inFolder(line));
     lab.waitForApi(host);
-    String status = line.replace("sorcha-peer run", "sorcha-peer network members");
+    String status = line.replace("sorcha-peer run", "sorcha-peer members --certificates");
     await().atMost(Nodes.SOON).until(() -> shell(lab, host, status).exitCode() == 0);
   }
 

@@ -32,9 +32,7 @@ import picocli.CommandLine.Mixin;
       NetworkTakeOverCommand.class,
       NetworkConfirmRestoreCommand.class,
       NetworkRenewRootCommand.class,
-      NetworkCloseCommand.class,
-      NetworkStatusCommand.class,
-      NetworkMembersCommand.class
+      NetworkCloseCommand.class
     },
     footerHeading = "%nExamples%n",
     footer = {

@@ -14,12 +14,9 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Lists the health of every member of the network, as this node has heard of it. It is both {@code
- * members} and {@code network status}.
- */
+/** Lists the health of every member of the network, as this node has heard of it. */
 @Command(
-    name = "status",
+    name = "members",
     description = "List the members, with their problems and what each lacks.",
     footer = {
       "BEHIND is the most that a member can still lack, also while it is away; it is"

@@ -8,14 +8,11 @@ import dev.sorcha.peer.node.cli.terminal.Formats;
 import dev.sorcha.peer.node.input.Digits;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Resolves the peers that an operator gives by name, by ID or by its first digits.
  *
- * <p>Any peer can claim any name, so a claimed name selects no peer. The one exception keeps
- * released scripts working: {@code ping} accepts a name in a shared summary, if it is neither an ID
- * nor a certified name, and no other peer claims it.
+ * <p>Any peer can claim any name, so a claimed name selects no peer.
  */
 final class PeerTargets {
 
@@ -43,31 +40,14 @@ final class PeerTargets {
   }
 
   private final List<Target> known;
-  private final Set<String> selectableByClaim;
   private final String consequence;
 
-  private PeerTargets(List<Target> known, Set<String> selectableByClaim, String consequence) {
-    this.known = known;
-    this.selectableByClaim = selectableByClaim;
-    this.consequence = consequence;
-  }
-
   /**
-   * For a command that bans, unbans or forgets peers.
-   *
    * @param consequence ends the message of a refusal, such as "nobody was banned"
    */
-  static PeerTargets toChange(List<Target> known, String consequence) {
-    return new PeerTargets(known, Set.of(), consequence);
-  }
-
-  /**
-   * For a command that only looks at a peer.
-   *
-   * @param summarised the IDs of the peers whose summaries the node has
-   */
-  static PeerTargets toInspect(List<Target> known, Set<String> summarised, String consequence) {
-    return new PeerTargets(known, summarised, consequence);
+  PeerTargets(List<Target> known, String consequence) {
+    this.known = known;
+    this.consequence = consequence;
   }
 
   /**
@@ -98,7 +78,7 @@ final class PeerTargets {
                     || (!isCompleteId && peer.name().equals(new PeerName(text, true))))
             .toList();
     if (candidates.isEmpty() && digits.isEmpty()) {
-      candidates = claiming(text);
+      throw notCertified(text);
     }
     if (candidates.size() > 1) {
       throw refusal(
@@ -107,13 +87,13 @@ final class PeerTargets {
     return candidates.stream().findFirst();
   }
 
-  private List<Target> claiming(String text) throws CommandFailed {
+  private CommandFailed notCertified(String text) {
     List<Target> claimants =
         known.stream().filter(peer -> !text.isEmpty() && peer.name().text().equals(text)).toList();
     if (claimants.isEmpty()) {
       List<Target> similar = known.stream().filter(peer -> peer.resembles(text)).toList();
       if (!similar.isEmpty()) {
-        throw refusal(
+        return refusal(
             text, "only resembles these names (expected: an exact name, or an ID)", similar);
       }
       throw new UsageException(
@@ -122,11 +102,8 @@ final class PeerTargets {
               + "' (expected: the name or ID of a known peer, or at least the first 6 digits of an"
               + " ID)");
     }
-    if (claimants.size() > 1 || !selectableByClaim.contains(claimants.getFirst().id())) {
-      throw refusal(
-          text, "is not a certified name, and any peer can claim it (expected: an ID)", claimants);
-    }
-    return claimants;
+    return refusal(
+        text, "is not a certified name, and any peer can claim it (expected: an ID)", claimants);
   }
 
   static String unknown(String id) {

@@ -69,7 +69,7 @@ final class PeersBanCommand extends NodeCommand {
     Optional<Duration> length = length();
     NodeClient client = client();
     PeerTargets peers =
-        PeerTargets.toChange(new PeersClient(client).peers().targets(), "nobody was banned");
+        new PeerTargets(new PeersClient(client).peers().targets(), "nobody was banned");
     Set<PeerTargets.Target> targets = new LinkedHashSet<>();
     for (String id : ids) {
       targets.add(peers.require(id, true));

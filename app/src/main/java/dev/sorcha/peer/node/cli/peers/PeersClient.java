@@ -3,20 +3,16 @@ package dev.sorcha.peer.node.cli.peers;
 import dev.sorcha.peer.core.model.PeerName;
 import dev.sorcha.peer.node.api.model.BanJson;
 import dev.sorcha.peer.node.api.model.NetworkJson;
-import dev.sorcha.peer.node.api.model.NetworkStatusJson;
 import dev.sorcha.peer.node.api.model.PeerJson;
 import dev.sorcha.peer.node.cli.client.ApiProblem;
 import dev.sorcha.peer.node.cli.client.NodeClient;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
-import dev.sorcha.peer.node.cli.client.OptionalDetails;
 import dev.sorcha.peer.node.cli.json.Document;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** A client for the peers and the bans of a running node. */
 final class PeersClient {
@@ -76,16 +72,6 @@ final class PeersClient {
       }
     }
     return List.copyOf(all.values());
-  }
-
-  /** Returns the IDs of the nodes whose summaries this one has. */
-  Set<String> summarised() throws NodeUnreachable {
-    return OptionalDetails.get(node, "/api/v1/network/status", NetworkStatusJson.Overview.class)
-        .stream()
-        .flatMap(overview -> overview.members().stream())
-        .filter(member -> member.summary() != null)
-        .map(NetworkStatusJson.Member::id)
-        .collect(Collectors.toSet());
   }
 
   List<BanRow> bans() throws NodeUnreachable, ApiProblem {

@@ -42,7 +42,7 @@ final class PeersRemoveCommand extends NodeCommand {
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     NodeClient client = client();
     PeerTargets peers =
-        PeerTargets.toChange(new PeersClient(client).peers().targets(), "nothing was removed");
+        new PeerTargets(new PeersClient(client).peers().targets(), "nothing was removed");
     Set<PeerTargets.Target> targets = new LinkedHashSet<>();
     for (String id : ids) {
       // The node may still retry a peer that has left its table.

@@ -39,7 +39,7 @@ final class PeersUnbanCommand extends NodeCommand {
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     NodeClient client = client();
     PeerTargets bans =
-        PeerTargets.toChange(
+        new PeerTargets(
             new PeersClient(client).bans().stream().map(BanRow::target).distinct().toList(),
             "nothing was lifted");
     Set<PeerTargets.Target> targets = new LinkedHashSet<>();

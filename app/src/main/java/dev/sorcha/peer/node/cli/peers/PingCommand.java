@@ -66,8 +66,7 @@ public final class PingCommand extends NodeCommand {
     NodeClient client = client();
     PeersClient peers = new PeersClient(client);
     PeerTargets.Target peer =
-        PeerTargets.toInspect(peers.peersAndMembers(), peers.summarised(), "nothing was sent")
-            .require(id, false);
+        new PeerTargets(peers.peersAndMembers(), "nothing was sent").require(id, false);
     boolean showsName = !output.isJson() && OptionalDetails.showsNames(client, console());
     boolean good = true;
     for (int i = 0; i < count; i++) {

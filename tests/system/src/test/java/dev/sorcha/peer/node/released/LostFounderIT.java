@@ -57,7 +57,7 @@ final class LostFounderIT {
           .atMost(NodeApi.TIMEOUT)
           .until(() -> expiry(heir) > expiries.getFirst() && expiry(other) > expiries.getLast());
 
-      assertThat(program.output("network members --data-dir other"))
+      assertThat(program.output("members --certificates --data-dir other"))
           .containsPattern("site-1 .* authority, online");
       assertThat(drops(other, founderId)).as("the lost link to the founder").isPositive();
       assertThat(List.of(drops(heir, other.fact("id")), drops(other, heir.fact("id"))))

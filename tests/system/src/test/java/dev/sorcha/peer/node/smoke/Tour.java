@@ -131,7 +131,6 @@ final class Tour implements AutoCloseable {
         0 import all.sorcha --output json
         0 bundle --for own.sketch own.bundle --output json
         0 watch --subscriber reader --after 32 --count 1 --output json
-        0 queue --output json
         0 outbox --output json
         0 dead --output json
         0 dead show $DEAD --output json
@@ -415,9 +414,8 @@ final class Tour implements AutoCloseable {
         0 tx $HASH --output json
         0 trace $HASH --output json
         0 network --output json
-        0 network members --output json
+        0 members --certificates --output json
         0 network rights --output json
-        0 network status --output json
         0 members --output json
         0 network withdraw site --output json
         0 network take-over --key peer-data/network/ca.key --output json

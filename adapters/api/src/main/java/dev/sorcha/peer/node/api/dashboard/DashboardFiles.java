@@ -43,23 +43,15 @@ public final class DashboardFiles {
           "app.css", "text/css;charset=utf-8",
           "favicon.svg", "image/svg+xml");
 
-  /**
-   * First path segments that return the page, which does its own routing and redirects the
-   * addresses of former pages.
-   */
+  /** First path segments that return the page, which does its own routing. */
   private static final Set<String> PAGES =
       Set.of(
           "peers",
           "transactions",
           "outbox",
-          "propagation",
           "topology",
-          "network",
-          "queue",
           "events",
-          "health",
           "config",
-          "members",
           "topics",
           "subscribers",
           "storage",

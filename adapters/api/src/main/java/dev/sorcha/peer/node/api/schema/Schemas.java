@@ -2,7 +2,6 @@ package dev.sorcha.peer.node.api.schema;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sorcha.peer.node.api.model.ApiJson;
-import dev.sorcha.peer.node.api.model.NetworkJson;
 import dev.sorcha.peer.node.api.model.ValueJson;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.ParameterizedType;
@@ -33,17 +32,6 @@ public final class Schemas {
     /** They may be absent or null. */
     INSIDE_REQUEST
   }
-
-  /** Released names of schemas, by their present names. Generated clients have types of both. */
-  private static final Map<String, String> FORMER_NAMES =
-      Map.of(
-          "Invitation", "NetworkInvitation",
-          "InvitationInvitations", "NetworkInvitations",
-          "InvitationInvited", "NetworkInvited");
-
-  /** Records that have replaced another as a call's answer, each with the one that it extends. */
-  private static final Map<Class<?>, Class<?>> BASES =
-      Map.of(NetworkJson.ChangedRights.class, NetworkJson.Members.class);
 
   private final Map<String, Object> named = new TreeMap<>();
   private final Map<String, Class<?>> owners = new LinkedHashMap<>();
@@ -118,10 +106,7 @@ public final class Schemas {
     String name = name(type);
     Class<?> owner = owners.putIfAbsent(name, type);
     if (owner == null) {
-      Map<String, Object> schema = object(type, use);
-      named.put(name, schema);
-      // It is a copy, because some generators create no type for a mere reference.
-      Optional.ofNullable(FORMER_NAMES.get(name)).ifPresent(former -> named.put(former, schema));
+      named.put(name, object(type, use));
     } else if (owner != type) {
       throw new IllegalStateException(type + " and " + owner + " have the same name");
     }
@@ -139,16 +124,7 @@ public final class Schemas {
     Map<String, Object> properties = new LinkedHashMap<>();
     List<String> required = new ArrayList<>();
     Set<String> nullables = NullableComponents.of(type);
-    Optional<Class<?>> base = Optional.ofNullable(BASES.get(type));
-    List<String> inherited =
-        base.stream()
-            .flatMap(it -> Stream.of(it.getRecordComponents()))
-            .map(RecordComponent::getName)
-            .toList();
     for (RecordComponent part : type.getRecordComponents()) {
-      if (inherited.contains(part.getName())) {
-        continue;
-      }
       Map<String, Object> schema =
           of(part.getGenericType(), use == Use.ANSWER ? Use.ANSWER : Use.INSIDE_REQUEST);
       KnownValues.of(name(type), part.getName())
@@ -165,7 +141,7 @@ public final class Schemas {
     if (!required.isEmpty()) {
       object.put("required", required);
     }
-    return base.map(it -> schema("allOf", List.of(reference(it, use), object))).orElse(object);
+    return object;
   }
 
   /** Whether the writer leaves out a null member. */
