@@ -46,7 +46,8 @@ public final class FakeNode implements AutoCloseable {
   private HttpServer server;
   private boolean running = true;
   private String network =
-      "\"network\":{\"active\":4,\"wanted\":5,\"departed\":0,\"partitionSigns\":[],"
+      "\"answering\":4,"
+          + "\"network\":{\"active\":4,\"wanted\":5,\"departed\":0,\"partitionSigns\":[],"
           + "\"partitionSince\":null},\"discovery\":{\"phase\":\"initial\",\"round\":0,"
           + "\"lastRound\":null,\"lastSuccess\":null,\"nextRound\":null}";
 

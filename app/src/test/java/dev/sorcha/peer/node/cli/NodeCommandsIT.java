@@ -118,6 +118,7 @@ final class NodeCommandsIT {
     long now = System.currentTimeMillis();
     node.look(
         """
+        "answering":4,\
         "network":{"active":4,"wanted":5,"departed":2,"partitionSigns":["3 of 4 links fell silent",\
         "no news\\u001b[31m"],"partitionSince":%d},\
         "discovery":{"phase":"active","round":13,"lastRound":{"number":12,"asked":4,"answered":3,\

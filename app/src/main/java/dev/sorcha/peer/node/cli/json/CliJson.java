@@ -58,9 +58,7 @@ public final class CliJson {
     return RecordBinder.write(record);
   }
 
-  /**
-   * Formats the body of a request. It leaves out null members, which an older node may not know.
-   */
+  /** Formats the body of a request. It leaves out null members. */
   public static String request(Record body) {
     return text(object(body).removeNulls());
   }

@@ -12,8 +12,8 @@ import tools.jackson.databind.node.MissingNode;
  * A JSON document from a node, in two views. Commands compute with its {@link #value}, a record of
  * the API. They print its {@link #json}, which has exactly the members that the node sent.
  *
- * <p>If an older node leaves out a member, the record has zero, false, an empty value or, for a
- * nested record, null in its place. An instance belongs to one thread.
+ * <p>If the node leaves out a member, the record has zero, false, an empty value or, for a nested
+ * record, null in its place. An instance belongs to one thread.
  */
 public final class Document<T> {
 
@@ -67,7 +67,7 @@ public final class Document<T> {
     return documents;
   }
 
-  /** Whether the node has sent this member. An older node leaves out the newer ones. */
+  /** Whether the node has sent this member. */
   public boolean has(String member) {
     return json.hasNonNull(member);
   }

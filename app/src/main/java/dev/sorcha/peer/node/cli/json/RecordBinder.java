@@ -19,9 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
  * Converts between JSON trees and the records of the API. It replaces Jackson's mapper, whose start
  * would cost a command 0.2 to 0.5 s of CPU time, even with the start-up cache.
  *
- * <p>Reading is lenient, because the node may be older or newer than the command. Unknown members
- * are ignored. A missing or null member becomes zero, false, or an empty string, list or map; a
- * boxed value or a record becomes null.
+ * <p>Reading is lenient. Unknown members are ignored. A missing or null member becomes zero, false,
+ * or an empty string, list or map; a boxed value or a record becomes null.
  */
 final class RecordBinder {
 

@@ -22,14 +22,12 @@ final class StatusRows {
 
   private static final List<String> WILDCARDS = List.of("0.0.0.0:", "[::]:", "[0:0:0:0:0:0:0:0]:");
 
-  private final Document<NodeJson.Status> document;
   private final NodeJson.Status status;
   private final Instant now;
   private final List<List<String>> rows = new ArrayList<>();
 
-  private StatusRows(Document<NodeJson.Status> document, Instant now) {
-    this.document = document;
-    this.status = document.value();
+  private StatusRows(NodeJson.Status status, Instant now) {
+    this.status = status;
     this.now = now;
   }
 
@@ -41,7 +39,7 @@ final class StatusRows {
       List<List<String>> storage,
       Optional<AddressJson.Address> external,
       Instant now) {
-    StatusRows all = new StatusRows(status, now);
+    StatusRows all = new StatusRows(status.value(), now);
     all.node();
     all.discovery();
     all.transactions();
@@ -67,7 +65,7 @@ final class StatusRows {
     // Peers that were lost more than three days ago count only as departed.
     long gone = Math.max(network.gone(), network.departed() - network.left());
     int reachable = status.peersReachable();
-    int answering = document.has("answering") ? document.value().answering() : reachable;
+    int answering = status.answering();
     row(
         "network",
         text(status.state())

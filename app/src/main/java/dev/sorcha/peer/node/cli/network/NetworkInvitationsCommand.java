@@ -78,17 +78,16 @@ final class NetworkInvitationsCommand extends NodeCommand {
       console().say(all ? "there are no invitations" : "there are no open invitations");
       return;
     }
-    Formats.table(COLUMNS, invitations, invitation -> cells(invitation, now))
+    Formats.table(COLUMNS, invitations, invitation -> cells(invitation.value(), now))
         .forEach(line -> console().print(Layout.cut(line)));
   }
 
-  private static List<String> cells(Document<InvitationJson.Invitation> document, Instant now) {
-    InvitationJson.Invitation invitation = document.value();
+  private static List<String> cells(InvitationJson.Invitation invitation, Instant now) {
     return List.of(
         MemberTable.shortName(invitation.name()),
         Cells.text(invitation.role()),
         Cells.text(invitation.id()),
-        invitation.members().size() + " of " + (document.has("uses") ? invitation.uses() : 1),
+        invitation.members().size() + " of " + invitation.uses(),
         isOpen(invitation)
             ? Cells.relative(invitation.until(), now)
             : Cells.text(invitation.state()),

@@ -89,7 +89,6 @@ final class NetworkInviteCommand extends AuthorityCommand {
                     "--valid: '"
                         + Formats.sanitize(valid, 40)
                         + "' (expected: a time such as 1h or 7d)"));
-    // An older node refuses members that it does not know, so the default is left out.
     Long maxUses = uses == 1 ? null : Long.valueOf(uses);
     RequestJson.InviteRequest request =
         new RequestJson.InviteRequest(

@@ -53,7 +53,7 @@ final class RightsEditOptions {
         patterns(removePublish));
   }
 
-  /** An older node refuses members that it does not know, so an unused option is left out. */
+  /** Returns null for an unused option, which the request then leaves out. */
   private static @Nullable List<String> patterns(List<String> values) {
     return values.isEmpty()
         ? null

@@ -154,7 +154,7 @@ record PeerRow(Document<PeerJson.Peer> document) {
         orDash(text(peer().path())),
         status(failureThreshold, now, zone),
         peer().bootstrap() ? "yes" : "no",
-        peer().distributes() || !document.has("distributes") ? "full" : "read-only",
+        peer().distributes() ? "full" : "read-only",
         orDash(text(peer().source())),
         relative(peer().firstSeen(), now),
         reached(now),
