@@ -706,10 +706,6 @@ public final class PeerCore {
               replyTo,
               new Response.Pong(
                   ping, directory.state(), outbox.isDraining() || dialling.isStopping()));
-      case Request.Removals asked ->
-          out.respond(
-              replyTo,
-              banned ? new Response.Removals(asked, List.of()) : membership.onAsked(asked));
       case Request.Statements call ->
           out.respond(
               replyTo,
@@ -746,7 +742,6 @@ public final class PeerCore {
       }
       case Response.Registered registered -> unaryPeers.onRegistered(from, registered, now, out);
       case Response.Pong _, Response.Later _ -> {}
-      case Response.Removals answer -> membership.onAnswered(from, answer, now, out);
       case Response.Statements answer -> membership.onAnswered(from, answer, now, out);
     }
     unaryPeers.onAnswered(from, response, now, out);
@@ -764,7 +759,7 @@ public final class PeerCore {
         }
       }
       // Repeated anyway, or asked for again.
-      case Request.ListPeers _, Request.Ping _, Request.Removals _, Request.Statements _ ->
+      case Request.ListPeers _, Request.Ping _, Request.Statements _ ->
           onCallFailed(to, request, busy(wait), now, out);
     }
   }
@@ -784,8 +779,7 @@ public final class PeerCore {
         links.retry(to, request, failure, now, out);
       }
       case Request.Register register -> links.retry(to, request, failure, now, out);
-      case Request.ListPeers _, Request.Ping _ -> {}
-      case Request.Removals _, Request.Statements _ -> {}
+      case Request.ListPeers _, Request.Ping _, Request.Statements _ -> {}
       case Request.OfChunks chunks -> large.onCallFailed(to, chunks, failure, now, out);
     }
     unaryPeers.onCallFailed(to, request, failure, now, out);

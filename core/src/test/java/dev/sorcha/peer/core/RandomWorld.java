@@ -232,7 +232,6 @@ final class RandomWorld {
           case Request.ListPeers asked -> new Response.Peers(asked, list(), 99);
           case Request.Register register -> new Response.Registered(register, true, "");
           case Request.Ping ping -> new Response.Pong(ping, NetworkState.ONLINE);
-          case Request.Removals asked -> new Response.Removals(asked, List.of());
           case Request.Statements asked -> Response.Statements.none(asked);
         };
     happens(new Input.Answered(call.to(), response));

@@ -24,6 +24,7 @@ import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
@@ -49,9 +50,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>Commands: {@code start N}, {@code link N M}, {@code unlink N M}, {@code submit N TEXT}, {@code
  * announce N->M TEXT}, {@code deliver N->M}, {@code drop N->M}, {@code forge N->M}, {@code wait N
- * MILLIS}, {@code pass N SECONDS}, {@code crash N}; {@code remove N M} has the authority at N
- * remove M; {@code small N} starts a node with a limit of 16 bytes per transaction. Disks answer at
- * once, links only on command.
+ * MILLIS}, {@code pass N SECONDS}, {@code crash N}; {@code certify N} shows N the
+ * certificates of the others; {@code remove N M} has the authority at N remove M; {@code small N}
+ * starts a node with a limit of 16 bytes per transaction. Disks answer at once, links only on
+ * command.
  */
 final class ScenarioTest {
 
@@ -132,6 +134,7 @@ final class ScenarioTest {
         }
         case "wait" -> nodes(first).passes(Duration.ofMillis(Long.parseLong(last)));
         case "crash" -> nodes(first).crash();
+        case "certify" -> nodes(first).seesCertificates();
         case "remove" -> nodes(first).removes(nodes(last));
         default -> throw new IllegalArgumentException("command: " + verb);
       }
@@ -254,6 +257,13 @@ final class ScenarioTest {
             step(new Input.LinkDown(link, "cut"));
           }
         }
+        batchEnds();
+      }
+
+      void seesCertificates() {
+        nodes.values().stream()
+            .filter(other -> !other.id.equals(id))
+            .forEach(other -> step(new Input.Vouched(other.id, Roles.DEFAULT, Duration.ofDays(1))));
         batchEnds();
       }
 
@@ -474,9 +484,6 @@ final class ScenarioTest {
         case Frame.Linked _ -> "Linked";
         case Frame.Tunnel tunnel -> "Tunnel " + tunnel.getClass().getSimpleName();
         case Frame.Summary summary -> "Summary " + summary.getClass().getSimpleName();
-        case Frame.Members.Held held -> "HeldRemovals " + held.count();
-        case Frame.Members.Ask() -> "AskRemovals";
-        case Frame.Members.Removed(var removals) -> "Removals " + removals.size();
         case Frame.Members.Digest digest -> "StatementDigest";
         case Frame.Members.Query query -> "AskStatements";
         case Frame.Members.Statements(var page) -> "Statements " + page.statements().size();

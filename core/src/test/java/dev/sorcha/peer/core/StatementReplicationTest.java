@@ -234,7 +234,7 @@ final class StatementReplicationTest {
   }
 
   @Test
-  void earlierReleaseWithoutTheCallStaysReachable() {
+  void peerWithoutTheCallStaysReachable() {
     certify(node, 1);
     node.unaryPeerUp(1);
 
@@ -248,20 +248,20 @@ final class StatementReplicationTest {
   }
 
   @Test
-  void removalCrossesBetweenStatementsAndTheFramesOfEarlierReleases() {
-    PeerId current = memberUp(node, 1);
-    PeerId released = memberUp(node, 2);
-    List<Statement> first = List.of(removal(key(70)));
-    List<Statement> second = List.of(removal(key(71)));
+  void removedMemberLearnsOfItsRemovalBeforeItsLinkCloses() {
+    PeerId sender = memberUp(node, 1);
+    PeerId removed = memberUp(node, 2);
+    Frame.Members news = new Frame.Members.Statements(StatementPage.of(List.of(removal(removed))));
+    node.written();
 
-    node.sends(current, new Frame.Members.Statements(StatementPage.of(first)));
-    node.sends(released, new Frame.Members.Removed(Statement.removalsIn(second)));
+    node.sends(sender, news);
 
     List<Effect> effects = node.written();
-    assertThat(sent(node, released, effects))
-        .contains(new Frame.Members.Removed(Statement.removalsIn(first)));
-    assertThat(sent(node, current, effects))
-        .contains(new Frame.Members.Statements(StatementPage.of(second)));
+    assertThat(sent(node, sender, effects)).isEmpty();
+    assertThat(node.framesTo(removed, effects))
+        .satisfiesExactly(
+            first -> assertThat(first).isEqualTo(news),
+            last -> assertThat(last).isInstanceOf(Frame.Goodbye.class));
   }
 
   @Test

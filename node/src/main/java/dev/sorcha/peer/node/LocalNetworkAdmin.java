@@ -22,7 +22,6 @@ import dev.sorcha.peer.node.network.Invitation;
 import dev.sorcha.peer.node.network.Issuer;
 import dev.sorcha.peer.node.network.LocalMember;
 import dev.sorcha.peer.node.network.MemberStatus;
-import dev.sorcha.peer.node.network.authority.Removals;
 import dev.sorcha.peer.node.trust.NetworkSetup;
 import dev.sorcha.peer.node.trust.TrustMaintenance;
 import java.io.IOException;
@@ -97,7 +96,7 @@ final class LocalNetworkAdmin implements NetworkAdmin {
         status.map(
             one -> new AuthorityInfo(one.authority(), nameOf(one.authority()), one.addresses())),
         status.filter(MemberStatus::issues).isPresent(),
-        setup.rules().removals().map(Removals::all).map(List::size).orElse(0),
+        setup.rules().statements().map(all -> all.roster().removals().size()).orElse(0),
         status.map(MemberStatus::renewalProblem).orElse(""),
         status.map(MemberStatus::rootUntil));
   }

@@ -6,14 +6,15 @@ import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.SecuritySettings;
+import dev.sorcha.peer.node.network.PrivateNetwork;
 import dev.sorcha.peer.node.network.enrollment.Networks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,7 +123,7 @@ final class NetworkApiIT {
     assertThat(member.get("lastSeen").asLong()).isPositive();
   }
 
-  /** It asks for removals. */
+  /** It asks for statements. */
   @ParameterizedTest
   @EnumSource(
       value = Protocol.class,
@@ -138,8 +139,7 @@ final class NetworkApiIT {
 
     call(first(), "POST", "/network/members/lab-2/remove", "");
 
-    Path removals = caller.dataFolder().resolve("network/removals");
-    network.await(() -> removals.toFile().length() > 0);
-    assertThat(removals).content().hasLineCount(1);
+    PrivateNetwork files = PrivateNetwork.of(caller.dataFolder()).orElseThrow();
+    Awaitility.await().untilAsserted(() -> assertThat(files.statements().roster().removals()).hasSize(1));
   }
 }

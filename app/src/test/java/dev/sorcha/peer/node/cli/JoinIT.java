@@ -215,8 +215,7 @@ final class JoinIT {
     await()
         .atMost(SOON)
         .until(() ->
-            PrivateNetwork.of(root.resolve("lab")).orElseThrow().removals().all().stream()
-                .anyMatch(it -> it.peer().equals(removed.id())));
+            PrivateNetwork.of(root.resolve("lab")).orElseThrow().refuses(removed.id()));
     removed.close();
 
     start(old).close();

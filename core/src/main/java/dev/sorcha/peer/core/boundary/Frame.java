@@ -504,26 +504,6 @@ public sealed interface Frame {
    */
   sealed interface Members extends Frame {
 
-    /** Limit for removals in one frame. */
-    int MAX_REMOVALS = 100;
-
-    /**
-     * Names the sender's set of removals.
-     *
-     * @param digest combination of the removed IDs, in any order
-     */
-    record Held(int count, long digest) implements Members {}
-
-    /** Asks for the receiver's whole set, once per connection. */
-    record Ask() implements Members {}
-
-    /** Removals, at most {@link #MAX_REMOVALS}. */
-    record Removed(List<Removal> removals) implements Members {
-      public Removed {
-        removals = List.copyOf(removals);
-      }
-    }
-
     /** The digest of all statements that the sender holds. */
     record Digest(long digest) implements Members {}
 

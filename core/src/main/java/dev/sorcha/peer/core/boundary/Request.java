@@ -62,14 +62,6 @@ public sealed interface Request {
   record Register(PeerInfo claim) implements Request {}
 
   /**
-   * Asks for removals of members, in a private network. Peers with a stream get them unasked.
-   *
-   * @param digest of the caller's own set, as in {@link Frame.Members.Held}
-   * @param from position of the first one, the newest being 0
-   */
-  record Removals(long digest, int from) implements Request {}
-
-  /**
    * Compares statements with a member that has no stream to the caller.
    *
    * @param offered one page of the caller's statements; if there are any, none are asked for

@@ -130,17 +130,6 @@ public sealed interface Response {
   }
 
   /**
-   * Answers {@link Request.Removals}.
-   *
-   * @param removals at most {@link Frame.Members#MAX_REMOVALS}; none if both sets are equal
-   */
-  record Removals(Request.Removals request, List<Removal> removals) implements Response {
-    public Removals {
-      removals = List.copyOf(removals);
-    }
-  }
-
-  /**
    * Answers {@link Request.Statements}.
    *
    * @param digests those of the answering node's buckets; none if it does not take part

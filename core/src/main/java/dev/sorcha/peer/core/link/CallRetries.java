@@ -77,7 +77,7 @@ final class CallRetries {
     return switch (request) {
       case Request.Register _, Request.Notify _ -> true;
       case Request.Get _, Request.OfChunks _, Request.ListPeers _, Request.Ping _ -> false;
-      case Request.Removals _, Request.Statements _ -> false;
+      case Request.Statements _ -> false;
     };
   }
 

@@ -39,10 +39,7 @@ public final class LeafFrames {
       // The link and the member list.
       case Frame.Hello _, Frame.Ping _, Frame.Pong _, Frame.Goodbye _ -> Sender.BOTH;
       case Frame.Condition _ -> Sender.HUB;
-      case Frame.Members.Held _,
-          Frame.Members.Ask _,
-          Frame.Members.Removed _,
-          Frame.Members.Digest _,
+      case Frame.Members.Digest _,
           Frame.Members.Query _,
           Frame.Members.Statements _ ->
           Sender.BOTH;

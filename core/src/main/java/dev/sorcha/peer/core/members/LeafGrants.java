@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * The statements about one leaf's rights. The change with the highest version wins, but its signer
  * may have been restored or behind, so every withdrawal applies on top of it.
  *
- * @param signed the rights by the admissions and the winning change, which version 0.3.0 enforces
+ * @param signed the rights by the admissions and the winning change, before the withdrawals
  * @param admitted the patterns that its first admission lets it receive
  */
 public record LeafGrants(
@@ -116,11 +116,6 @@ public record LeafGrants(
   private Claim withdrawal(String id, LeafRights.Kind kind, String pattern, LeafRights kept) {
     return new Claim.WithdrawnRight(
         member, id, kind, pattern, kept.patterns(kind), firstGrantOf(pattern).orElse(joined));
-  }
-
-  /** The change that makes version 0.3.0 enforce the withdrawals, unless it does so already. */
-  public Optional<Claim.Rights> correction(Instant now) {
-    return Optional.of(rights()).filter(it -> !it.equals(signed)).map(it -> claimOf(it, now));
   }
 
   private Claim.Rights claimOf(LeafRights rights, Instant now) {

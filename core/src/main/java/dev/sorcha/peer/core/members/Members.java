@@ -1,11 +1,8 @@
 package dev.sorcha.peer.core.members;
 
 import dev.sorcha.peer.core.boundary.Effects;
-import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
-import dev.sorcha.peer.core.boundary.Request;
-import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
@@ -21,11 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/**
- * Removed members and the certificates of connected ones.
- *
- * <p>A node without removals sends nothing about them, so open networks never see these frames.
- */
+/** Removed members and the certificates of connected ones. */
 public final class Members {
 
   /**
@@ -47,9 +40,6 @@ public final class Members {
 
   private final LinkedHashMap<PeerId, Permit> permits = new LinkedHashMap<>();
 
-  /** Peers that received the whole set since they connected: each connection gets it once. */
-  private final LinkedHashSet<PeerId> served = new LinkedHashSet<>();
-
   /** Further keys of removed members, which no removal names. */
   private final LinkedHashSet<PeerId> covered = new LinkedHashSet<>();
 
@@ -62,7 +52,6 @@ public final class Members {
   private Optional<LeafGrants> ownGrants = Optional.empty();
   private List<PeerId> hubs = List.of();
   private boolean isAloneWithLeaves;
-  private long digest;
 
   private record Permit(Roles roles, Instant until) {}
 
@@ -108,11 +97,6 @@ public final class Members {
   /** Used and maximum entries for removals. */
   public Usage usage() {
     return new Usage(Usage.Resource.REMOVALS, removed.size(), MAX_REMOVED);
-  }
-
-  /** The removals, the newest first: a peer learns those first that it most probably lacks. */
-  public List<Removal> removals() {
-    return List.copyOf(byTime.descendingSet());
   }
 
   /** Whether a certificate or the member list says that this key is a leaf's. */
@@ -230,79 +214,23 @@ public final class Members {
         .toList();
   }
 
-  /** A link to a peer of the same network is up: names the set of removals. */
-  public void onPeerUp(PeerId peer, Effects out) {
-    served.remove(peer);
-    if (!removed.isEmpty()) {
-      out.send(peer, new Frame.Members.Held(removed.size(), digest));
-    }
-  }
-
-  /** A peer named its set: asks for all of it if it differs. */
-  public void onHeld(PeerId from, Frame.Members.Held held, Effects out) {
-    if (held.count() != removed.size() || held.digest() != digest) {
-      out.send(from, new Frame.Members.Ask());
-    }
-  }
-
-  /** A peer asks for the set. */
-  public void onAsk(PeerId from, Effects out) {
-    if (!served.add(from)) {
-      return;
-    }
-    if (served.size() > MAX_VOUCHED) {
-      served.removeFirst();
-    }
-    send(from, removals(), out);
-  }
-
-  /** A peer without a stream asks for removals. */
-  public Response.Removals onAsked(Request.Removals asked) {
-    List<Removal> page =
-        asked.digest() == digest
-            ? List.of()
-            : removals().stream()
-                .skip(Math.max(0, asked.from()))
-                .limit(Frame.Members.MAX_REMOVALS)
-                .toList();
-    return new Response.Removals(asked, page);
-  }
-
   /** Whether this node belongs to a private network, as far as its peers have shown. */
   public boolean isPrivate() {
     return !removed.isEmpty() || !permits.isEmpty();
   }
 
-  /** The question for removals that this node lacks, from this position on. */
-  public Request.Removals question(int from) {
-    return new Request.Removals(digest, from);
-  }
-
-  private static void send(PeerId to, List<Removal> all, Effects out) {
-    for (int at = 0; at < all.size(); at += Frame.Members.MAX_REMOVALS) {
-      int end = Math.min(all.size(), at + Frame.Members.MAX_REMOVALS);
-      out.send(to, new Frame.Members.Removed(all.subList(at, end)));
-    }
-  }
-
   /**
-   * Learns of removals, and passes new ones on.
+   * Learns of removals.
    *
-   * @param from the peer that sent them; empty if they come from this machine
-   * @param connected peers with a link, the removed ones included: they shall learn the reason
    * @return those of keys that were not removed before
    */
-  public List<Removal> onRemovals(
-      List<Removal> told, Optional<PeerId> from, List<PeerId> connected, Effects out) {
+  public List<Removal> onRemovals(List<Removal> told, Effects out) {
     List<Removal> fresh = new ArrayList<>();
     for (Removal removal : told) {
       if (!removed.containsKey(removal.peer()) && keep(removal)) {
         fresh.add(removal);
       }
     }
-    connected.stream()
-        .filter(peer -> !from.equals(Optional.of(peer)))
-        .forEach(peer -> send(peer, fresh, out));
     fresh.removeIf(removal -> covered.contains(removal.peer()));
     return published(fresh, out);
   }
@@ -336,18 +264,11 @@ public final class Members {
   private boolean keep(Removal removal) {
     removed.put(removal.peer(), removal);
     byTime.add(removal);
-    digest ^= bitsOf(removal.peer());
     if (removed.size() <= MAX_REMOVED) {
       return true;
     }
     Removal oldest = byTime.removeFirst();
     removed.remove(oldest.peer());
-    digest ^= bitsOf(oldest.peer());
     return !oldest.peer().equals(removal.peer());
-  }
-
-  /** The first 64 bits of an ID. IDs are hashes, so the combination of a set is a hash, too. */
-  private static long bitsOf(PeerId peer) {
-    return Long.parseUnsignedLong(peer.hex(), 0, 16, 16);
   }
 }

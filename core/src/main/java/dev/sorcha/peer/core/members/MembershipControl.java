@@ -93,7 +93,6 @@ public final class MembershipControl {
 
   /** A hello showed that the peer understands our frames. */
   public void onOurs(PeerId peer, Effects out) {
-    members.onPeerUp(peer, out);
     if (members.isCertified(peer)) {
       replication.onPeerUp(peer, out);
     }
@@ -137,28 +136,11 @@ public final class MembershipControl {
    * other peers.
    */
   private void ask(Effects out) {
-    if (members.isPrivate()) {
-      for (PeerId peer : connections.reachable()) {
-        call(peer, members.question(0), out);
-        if (members.isCertified(peer) && connections.unaryAddressOf(peer).isPresent()) {
-          call(peer, replication.firstCall(), out);
-        }
+    for (PeerId peer : certified()) {
+      if (connections.unaryAddressOf(peer).isPresent()) {
+        call(peer, replication.firstCall(), out);
       }
     }
-  }
-
-  /** A peer answered with removals. A full page has a next one. */
-  public void onAnswered(PeerId from, Response.Removals answer, Instant now, Effects out) {
-    onRemovals(answer.removals(), from, now, out);
-    int next = answer.request().from() + Frame.Members.MAX_REMOVALS;
-    if (answer.removals().size() == Frame.Members.MAX_REMOVALS && next < Members.MAX_REMOVED) {
-      call(from, members.question(next), out);
-    }
-  }
-
-  /** A peer asks for removals. */
-  public Response.Removals onAsked(Request.Removals asked) {
-    return members.onAsked(asked);
   }
 
   /** A peer without a stream compares its statements with ours. */
@@ -178,9 +160,6 @@ public final class MembershipControl {
 
   public void onFrame(PeerId from, Frame.Members frame, Instant now, Effects out) {
     switch (frame) {
-      case Frame.Members.Held held -> members.onHeld(from, held, out);
-      case Frame.Members.Ask() -> members.onAsk(from, out);
-      case Frame.Members.Removed(var removals) -> onRemovals(removals, from, now, out);
       case Frame.Members.Digest(var digest) -> replication.onDigest(from, digest, out);
       case Frame.Members.Query(var query) -> {
         if (members.isPresent(from)) {
@@ -192,11 +171,6 @@ public final class MembershipControl {
         replication.onPage(from, page, out);
       }
     }
-  }
-
-  private void onRemovals(List<Removal> removals, PeerId from, Instant now, Effects out) {
-    List<Statement> statements = removals.stream().map(Statement::of).toList();
-    onStatements(StatementPage.of(statements), Optional.of(from), now, out);
   }
 
   /**
@@ -211,6 +185,7 @@ public final class MembershipControl {
     if (statements.isEmpty()) {
       return;
     }
+    // A member that these statements remove is still among them, and so learns the reason.
     List<PeerId> others = new ArrayList<>(certified());
     from.ifPresent(others::remove);
     List<Statement> added = replication.merge(page, others, out);
@@ -219,9 +194,7 @@ public final class MembershipControl {
       members.onLeaves(replication.roster());
     }
     List<Removal> removals =
-        new ArrayList<>(
-            members.onRemovals(
-                Statement.removalsIn(statements), from, connections.reachable(), out));
+        new ArrayList<>(members.onRemovals(Statement.removalsIn(statements), out));
     if (Replication.affectRemovals(added)) {
       removals.addAll(members.onCovered(replication.coveredKeys(), out));
     }

@@ -326,10 +326,7 @@ public final class Roster {
     return lineage.removals();
   }
 
-  /**
-   * The keys of removed members that no removal names. Earlier releases accept them until the
-   * authority signs one for each.
-   */
+  /** The keys of removed members that no removal names. */
   public List<PeerId> keysWithoutRemoval() {
     return lineage.coveredKeys();
   }

@@ -4,7 +4,7 @@
  *
  * <p>Statements spread like membership changes in SWIM: each node passes a new one on to all its
  * links, and two nodes compare their sets when a link opens. Sets merge in any order, so all nodes
- * agree. Removals also travel in frames of their own, which earlier releases understand.
+ * agree.
  *
  * <p>{@code Lineage} decides which keys a removal covers. The core asks {@code Members} whether a
  * peer is removed, and the adapters ask {@code Roster}. {@code MembershipControl} ends the links of

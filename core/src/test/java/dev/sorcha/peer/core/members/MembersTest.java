@@ -6,9 +6,7 @@ import static dev.sorcha.peer.core.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Dialect;
-import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
-import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
@@ -50,87 +48,12 @@ final class MembersTest {
     return new Removal(peer, "lab-" + peer.hex().charAt(63), "stolen", START, "signed");
   }
 
-  private List<Frame> sent() {
-    List<Frame> frames = new ArrayList<>();
-    for (Effect effect : out.written()) {
-      if (effect instanceof Effect.Send send) {
-        frames.add(send.frame());
-      }
-    }
-    return frames;
-  }
-
   @Test
-  void newRemovalGoesToAllPeersExceptItsSender() {
-    List<PeerId> connected = List.of(FRIEND, OTHER, THIEF);
-    List<Removal> fresh =
-        members.onRemovals(List.of(removal(THIEF)), Optional.of(FRIEND), connected, out);
-    assertThat(fresh).containsExactly(removal(THIEF));
-    // The removed member learns the reason, too.
-    assertThat(sent())
-        .containsExactly(
-            new Frame.Members.Removed(List.of(removal(THIEF))),
-            new Frame.Members.Removed(List.of(removal(THIEF))));
+  void newRemovalIsReportedOnce() {
+    assertThat(members.onRemovals(List.of(removal(THIEF)), out)).containsExactly(removal(THIEF));
+    assertThat(members.onRemovals(List.of(removal(THIEF)), out)).isEmpty();
     assertThat(events(NodeEvent.MemberRemoved.class, out.written()))
         .containsExactly(new NodeEvent.MemberRemoved(removal(THIEF), false));
-  }
-
-  @Test
-  void knownRemovalIsNotPassedOn() {
-    members.onRemovals(List.of(removal(THIEF)), Optional.empty(), List.of(), out);
-    assertThat(
-            members.onRemovals(List.of(removal(THIEF)), Optional.of(FRIEND), List.of(OTHER), out))
-        .isEmpty();
-    assertThat(sent()).isEmpty();
-  }
-
-  @Test
-  void openNetworkSendsNothingAboutMembers() {
-    members.onPeerUp(FRIEND, out);
-    assertThat(out.written()).isEmpty();
-  }
-
-  @Test
-  void differentSetsAreExchanged() {
-    members.onRemovals(List.of(removal(THIEF)), Optional.empty(), List.of(), out);
-    members.onPeerUp(FRIEND, out);
-    Frame.Members.Held held = (Frame.Members.Held) sent().getLast();
-
-    Members behind = new Members(FRIEND);
-    Effects answer = new Effects(new AllLinked());
-    behind.onHeld(SELF, held, answer);
-    assertThat(answer.written())
-        .containsExactly(new Effect.Send(new LinkId(1), Dialect.OURS, new Frame.Members.Ask()));
-
-    members.onAsk(FRIEND, out);
-    assertThat(sent().getLast()).isEqualTo(new Frame.Members.Removed(List.of(removal(THIEF))));
-    behind.onRemovals(List.of(removal(THIEF)), Optional.of(SELF), List.of(), answer);
-    Effects agreed = new Effects(new AllLinked());
-    behind.onHeld(SELF, held, agreed);
-    assertThat(agreed.written()).isEmpty();
-  }
-
-  @Test
-  void wholeSetIsServedOncePerConnection() {
-    members.onRemovals(List.of(removal(THIEF)), Optional.empty(), List.of(), out);
-    members.onAsk(FRIEND, out);
-    members.onAsk(FRIEND, out);
-    assertThat(sent()).hasSize(1);
-    members.onPeerUp(FRIEND, out);
-    members.onAsk(FRIEND, out);
-    assertThat(sent()).hasSize(3);
-  }
-
-  @Test
-  void largeSetTravelsInParts() {
-    List<Removal> many = new ArrayList<>();
-    for (int i = 10; i < 260; i++) {
-      many.add(removal(peer(i)));
-    }
-    members.onRemovals(many, Optional.empty(), List.of(FRIEND), out);
-    assertThat(sent())
-        .extracting(frame -> ((Frame.Members.Removed) frame).removals().size())
-        .containsExactly(100, 100, 50);
   }
 
   /** A full set, whose removals are a second apart. */
@@ -144,36 +67,32 @@ final class MembersTest {
 
   @Test
   void fullSetKeepsTheNewestRemovals() {
-    members.onRemovals(full(10), Optional.empty(), List.of(), out);
+    members.onRemovals(full(10), out);
     Removal newest = new Removal(THIEF, "lab", "left", START.plusSeconds(1_000_000), "signed");
-    assertThat(members.onRemovals(List.of(newest), Optional.empty(), List.of(OTHER), out))
+    assertThat(members.onRemovals(List.of(newest), out))
         .containsExactly(newest);
     assertThat(members.isRemoved(THIEF)).isTrue();
     assertThat(members.isRemoved(peer(10))).isFalse();
-    assertThat(members.removals()).hasSize(Members.MAX_REMOVED).startsWith(newest);
+    assertThat(members.usage().used()).isEqualTo(Members.MAX_REMOVED);
 
-    // The oldest one does not come back, and is not passed on.
+    // The oldest one does not come back.
     Removal oldest = new Removal(peer(10), "lab", "left", START.plusSeconds(10), "signed");
-    int before = sent().size();
-    assertThat(members.onRemovals(List.of(oldest), Optional.of(FRIEND), List.of(OTHER), out))
+    assertThat(members.onRemovals(List.of(oldest), out))
         .isEmpty();
-    assertThat(sent()).hasSize(before);
+    assertThat(members.isRemoved(peer(10))).isFalse();
   }
 
   @Test
-  void fullSetsAgreeAfterOneExchange() {
+  void fullSetsAgreeInAnyOrder() {
     Members other = new Members(FRIEND);
-    members.onRemovals(full(10), Optional.empty(), List.of(), out);
-    other.onRemovals(full(15), Optional.empty(), List.of(), out);
-    List<Removal> theirs = other.removals();
-    other.onRemovals(members.removals(), Optional.of(SELF), List.of(), out);
-    members.onRemovals(theirs, Optional.of(FRIEND), List.of(), out);
-    Effects hello = new Effects(new AllLinked());
-    members.onPeerUp(FRIEND, hello);
-    Frame held = ((Effect.Send) hello.written().getFirst()).frame();
-    Effects answer = new Effects(new AllLinked());
-    other.onHeld(SELF, (Frame.Members.Held) held, answer);
-    assertThat(answer.written()).isEmpty();
+    members.onRemovals(full(10), out);
+    members.onRemovals(full(15), out);
+    other.onRemovals(full(15), out);
+    other.onRemovals(full(10), out);
+    for (int i = 10; i < 15 + Members.MAX_REMOVED; i++) {
+      assertThat(List.of(members.isRemoved(peer(i)), other.isRemoved(peer(i))))
+          .containsOnly(i >= 15);
+    }
   }
 
   @Test
@@ -226,20 +145,5 @@ final class MembersTest {
     assertThat(members.isReadOnly(FRIEND)).isFalse();
     members.onVouched(FRIEND, new Roles(false, false), Duration.ofHours(1), START);
     assertThat(members.isReadOnly(FRIEND)).isTrue();
-  }
-
-  @Test
-  void peerWithoutAStreamGetsWhatItLacks() {
-    List<Removal> many = new ArrayList<>();
-    for (int i = 10; i < 160; i++) {
-      many.add(removal(new PeerId("%016x%048x".formatted(i, i))));
-    }
-    members.onRemovals(many, Optional.empty(), List.of(), out);
-
-    Members behind = new Members(FRIEND);
-    assertThat(members.onAsked(behind.question(0)).removals()).hasSize(100);
-    assertThat(members.onAsked(behind.question(100)).removals()).hasSize(50);
-    behind.onRemovals(many, Optional.of(SELF), List.of(), out);
-    assertThat(members.onAsked(behind.question(0)).removals()).isEmpty();
   }
 }

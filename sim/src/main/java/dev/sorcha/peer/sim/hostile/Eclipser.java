@@ -145,7 +145,6 @@ public final class Eclipser implements Party {
           case Request.Get get -> new Response.NotFound(get);
           case Request.OfChunks chunks -> new Response.NoPart(chunks);
           case Request.Statements call -> Response.Statements.none(call);
-          case Request.Removals asked -> new Response.Removals(asked, List.of());
         };
     out.add(new Effect.Respond(replyTo, response));
   }

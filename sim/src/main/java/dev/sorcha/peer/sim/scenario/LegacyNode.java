@@ -149,7 +149,7 @@ final class LegacyNode implements Party {
         yield new Response.Registered(register, true, "");
       }
       case Request.Ping ping -> new Response.Pong(ping, NetworkState.ONLINE);
-      case Request.Stream _, Request.GetPart _, Request.Removals _, Request.Statements _ ->
+      case Request.Stream _, Request.GetPart _, Request.Statements _ ->
           throw new IllegalStateException("a legacy peer is asked for " + request);
     };
   }

@@ -77,7 +77,6 @@ public final class TrafficCounts {
       case Request.ListPeers _,
           Request.Register _,
           Request.Ping _,
-          Request.Removals _,
           Request.Statements _ ->
           otherBytes += bytes;
     }
@@ -96,7 +95,6 @@ public final class TrafficCounts {
       case Response.Peers _,
           Response.Registered _,
           Response.Pong _,
-          Response.Removals _,
           Response.Statements _ ->
           otherBytes += bytes;
     }

@@ -130,10 +130,6 @@ public final class WireSize {
           case Frame.Large.AskPieces(var id, var chunkIndexes) -> ID + 2 * chunkIndexes.size();
           case Frame.Large.Piece(var id, var chunkIndex, var chunk) -> ID + 6 + chunk.size();
           case Frame.Large.Lacks _, Frame.Trace.Ask _ -> ID;
-          case Frame.Members.Held held -> 4 + NUMBER;
-          case Frame.Members.Ask ask -> 0;
-          case Frame.Members.Removed(var removals) ->
-              removals.stream().mapToInt(one -> one.signed().length() + 3).sum();
           case Frame.Members.Digest digest -> NUMBER;
           case Frame.Members.Query(var query) -> query(query);
           case Frame.Members.Statements(var page) -> statements(page.statements());
@@ -173,7 +169,7 @@ public final class WireSize {
       case Request.Notify _, Request.Get _, Request.Stream _, Request.GetPart _ -> ORIGINAL_MESSAGE;
       case Request.ListPeers list -> ENVELOPE;
       case Request.Register(var claim) -> ENVELOPE + peer(claim);
-      case Request.Ping _, Request.Removals _ -> ENVELOPE;
+      case Request.Ping _ -> ENVELOPE;
       case Request.Statements(var query, var offered) ->
           ENVELOPE + query(query) + statements(offered);
     };
@@ -195,8 +191,6 @@ public final class WireSize {
       case Response.Pong pong -> ENVELOPE;
       case Response.Statements(var request, var page, var digests) ->
           ENVELOPE + statements(page.statements()) + Long.BYTES * digests.size();
-      case Response.Removals(var request, var removals) ->
-          ENVELOPE + removals.stream().mapToInt(one -> one.signed().length()).sum();
     };
   }
 

@@ -33,11 +33,10 @@ final class UnreadableFilesIT {
     MemberList.create(folder, 30, 25);
     List<Statement> all = PrivateNetwork.of(folder).orElseThrow().statements().all();
     Path mounted = disk.mount(folder);
-    for (String name : List.of("network/statements", "network/removals")) {
-      disk.spoil(mounted.resolve(name), Files.size(folder.resolve(name)) - 1);
-    }
-    disk.spoil(mounted.resolve("network/statements"), 0);
-    assertThat(StartFiles.damagedIn(mounted)).hasSize(2);
+    Path file = Path.of("network/statements");
+    disk.spoil(mounted.resolve(file), Files.size(folder.resolve(file)) - 1);
+    disk.spoil(mounted.resolve(file), 0);
+    assertThat(StartFiles.damagedIn(mounted)).hasSize(1);
 
     StatementStore store = PrivateNetwork.of(mounted).orElseThrow().statements();
     assertThat(store.all()).hasSizeBetween(all.size() - 25, all.size() - 1);
@@ -45,7 +44,7 @@ final class UnreadableFilesIT {
 
     assertThat(StartFiles.damagedIn(mounted)).isEmpty();
     assertThat(PrivateNetwork.of(mounted).orElseThrow().statements().all()).isEqualTo(all);
-    assertThat(PrivateNetwork.of(mounted).orElseThrow().removals().all()).hasSize(25);
+    assertThat(PrivateNetwork.of(mounted).orElseThrow().statements().roster().removals()).hasSize(25);
   }
 
   @Test

@@ -62,10 +62,8 @@ final class AuthorityTasks {
             && (isRootDue(now)
                 || isVacant()
                 || !adoptions.unsigned().isEmpty()
-                || !state.roster().keysWithoutRemoval().isEmpty()
                 || !new InvitationRules(state.roster(), now).knownToRemoved().isEmpty()
                 || !restore.toWithdraw(new InvitationRules(state.roster(), now)).isEmpty()
-                || !new LeafRules(state.roster()).corrections(now).isEmpty()
                 || !lostKeys().isEmpty()
                 || !predecessors().isEmpty()));
   }
@@ -94,8 +92,6 @@ final class AuthorityTasks {
     } else if (isVacant()) {
       takeOver(signer, List.of());
     }
-    coverKeys(signer);
-    signer.sign(new LeafRules(state.roster()).corrections(signer.now()));
     InvitationRules invitations = new InvitationRules(state.roster(), signer.now());
     signer.sign(invitations.withdrawals(invitations.knownToRemoved(), BY_REMOVAL));
   }
@@ -118,15 +114,6 @@ final class AuthorityTasks {
     }
     signer.sign(register.get().missingClaims(state.roster(), signer.now()));
     register = Optional.empty();
-  }
-
-  /** Signs a removal for each further key of a removed member, which earlier releases need. */
-  void coverKeys(Signer signer) throws IOException {
-    Roster roster = state.roster();
-    for (PeerId covered : roster.keysWithoutRemoval()) {
-      Removal removal = roster.memberRemovalOf(covered).orElseThrow();
-      var _ = signer.remove(covered, removal.name(), removal.reason(), signer.now());
-    }
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.network;
 
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Removal;
+import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerAddress;
@@ -517,7 +518,7 @@ public final class Issuer {
     return new Issued(
         certificate,
         state.root(),
-        state.statements().removals().all().stream().map(Removal::signed).toList(),
+        Statement.removalsIn(state.statements().all()).stream().map(Removal::signed).toList(),
         Stream.concat(
                 state.signed(roster.admissionOf(PeerIds.of(certificate))).stream(),
                 state.authorityStatements().stream())
@@ -536,13 +537,9 @@ public final class Issuer {
     Signer signer = asAuthority();
     RemovalRules.requireReason(reason);
     Roster roster = state.roster();
-    RemovalRules rules = new RemovalRules(roster, state.self());
-    PeerId peer = rules.keyToRemove(who);
+    PeerId peer = new RemovalRules(roster, state.self()).keyToRemove(who);
     String name = roster.member(peer).map(Roster.Member::name).orElse("unknown");
-    Removal removal =
-        rules.hasBeenAuthority(peer)
-            ? signer.removeFormerAuthority(peer, name, reason)
-            : signer.remove(peer, name, reason, signer.now());
+    Removal removal = signer.remove(peer, name, reason, signer.now());
     InvitationRules invitations = new InvitationRules(roster, signer.now());
     signer.sign(invitations.withdrawals(invitations.reserving(name), AuthorityTasks.BY_REMOVAL));
     upkeep.run(signer);

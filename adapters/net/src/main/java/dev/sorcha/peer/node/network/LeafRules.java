@@ -96,17 +96,6 @@ record LeafRules(Roster roster) {
   }
 
   /**
-   * The changes that tell hubs of version 0.3.0 about withdrawals which the winning change missed.
-   */
-  List<Claim.Rights> corrections(Instant now) {
-    return roster.members().stream()
-        .filter(member -> member.isLeaf() && !member.isRemoved())
-        .flatMap(leaf -> roster.grantsOf(leaf.id()).flatMap(it -> it.correction(now)).stream())
-        .filter(claim -> lengthOf(claim.rights()) <= MAX_CHARACTERS)
-        .toList();
-  }
-
-  /**
    * The open invitations that grant more than one of the selected leaves has, if that leaf knows
    * the secret or their future leaves would be selected too. A replacement gets the present rights.
    */

@@ -6,7 +6,6 @@ import dev.sorcha.peer.node.facts.Member;
 import dev.sorcha.peer.node.files.PrivateFile;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.network.authority.Authority;
-import dev.sorcha.peer.node.network.authority.Removals;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  *   <tr><td>{@code network.json}</td><td>name, trust mode, and how to reach the authority</td></tr>
  *   <tr><td>{@code ca.crt}</td><td>certificate of the authority</td></tr>
  *   <tr><td>{@code member.crt}</td><td>certificate of this node</td></tr>
- *   <tr><td>{@code statements}, {@code removals}</td><td>the signed membership</td></tr>
+ *   <tr><td>{@code statements}</td><td>the signed membership</td></tr>
  *   <tr><td>{@code contacts}</td><td>addresses of other members</td></tr>
  *   <tr><td>{@code restore.mark}</td><td>see {@link RestoreMark}</td></tr>
  *   <tr><td>{@code ca.key}</td><td>the network's key, only on the authority's node</td></tr>
@@ -174,9 +173,10 @@ public final class PrivateNetwork {
     return Authority.read(own().getFirst());
   }
 
-  /** The removals that this node knows. */
-  public Removals removals() throws IOException {
-    return Removals.open(about.name(), authority(), folder.resolve("removals"));
+  /** Whether a key is removed or replaced. The list is only verified if it has any removal. */
+  public boolean refuses(PeerId key) throws IOException {
+    return StatementStore.mayHaveRemovals(folder)
+        && statements().roster().removalOf(key).isPresent();
   }
 
   /**

@@ -7,7 +7,6 @@ import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Decides whom a removal means, and whether it is allowed.
@@ -66,13 +65,6 @@ record RemovalRules(Roster roster, PeerId self) {
         .map(Roster.Member::key)
         .or(() -> PeerId.named(who).map(this::presentKey))
         .orElseThrow(() -> new RefusedException("no member is called '" + who + "'"));
-  }
-
-  /** Whether members of an earlier release may still take this key's member for the authority. */
-  boolean hasBeenAuthority(PeerId key) {
-    return roster.authority().stream()
-        .flatMap(one -> Stream.concat(Stream.of(one.member()), one.former().stream()))
-        .anyMatch(one -> isSameMember(one, key));
   }
 
   private boolean isSameMember(PeerId one, PeerId other) {

@@ -116,15 +116,7 @@ final class Signer {
 
   /** Signs the removal or the replacement of a key. */
   Removal remove(PeerId key, String name, String reason, Instant at) throws IOException {
-    return published(authority.remove(key, name, reason, at));
-  }
-
-  /** Signs the removal of a former authority, which leads earlier releases to this node. */
-  Removal removeFormerAuthority(PeerId key, String name, String reason) throws IOException {
-    return published(authority.removeFormerAuthority(key, name, reason, state.self(), now));
-  }
-
-  private Removal published(Removal removal) throws IOException {
+    Removal removal = authority.remove(key, name, reason, at);
     try {
       state.statements().addRemovals(List.of(removal));
     } catch (IOException unwritten) {

@@ -2,8 +2,6 @@ package dev.sorcha.peer.node.peerport;
 
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.Input;
-import dev.sorcha.peer.core.boundary.Removal;
-import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.node.facts.Admission;
@@ -193,9 +191,10 @@ public final class PeerAuthorizer {
    */
   public boolean onFailedDial(PeerId peer, Refusals.Found refusal) {
     if (!refusal.removal().isEmpty()) {
-      for (Removal removal : rules.acceptRemovals(List.of(refusal.removal()))) {
-        inbox.put(new Input.StatementsKnown(List.of(Statement.of(removal))));
-      }
+      rules
+          .acceptStatements(List.of(refusal.removal()))
+          .filter(verified -> !verified.isEmpty())
+          .ifPresent(verified -> inbox.put(new Input.StatementsKnown(verified)));
     }
     return report(peer, refusal.byPeer(), refusal.why(), refusal.detail());
   }

@@ -12,7 +12,6 @@ import dev.sorcha.peer.node.keys.KeyStrength;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.authority.MemberCertificate;
 import dev.sorcha.peer.node.network.authority.ReceivedStatements;
-import dev.sorcha.peer.node.network.authority.Removals;
 import dev.sorcha.peer.node.network.authority.StatementStore;
 import dev.sorcha.peer.node.network.authority.VerifierThread;
 import java.io.IOException;
@@ -198,11 +197,6 @@ public class TrustRules {
     return mode;
   }
 
-  /** Removals by the network's authority, in a network that has one. */
-  public Optional<Removals> removals() {
-    return statements.map(StatementStore::removals);
-  }
-
   /** The signed membership, in a private network. */
   public Optional<StatementStore> statements() {
     return statements;
@@ -345,14 +339,9 @@ public class TrustRules {
     return statements.flatMap(all -> all.roster().removalOf(key)).map(Removal::signed);
   }
 
-  /** The thread on which to call {@link #acceptRemovals} and {@link #acceptStatements}. */
+  /** The thread on which to call {@link #acceptStatements}. */
   public VerifierThread verifier() {
     return verifier;
-  }
-
-  /** Stores those of a peer's removals that the authority has signed, and returns them. */
-  public List<Removal> acceptRemovals(List<String> signed) {
-    return statements.map(store -> ReceivedStatements.removals(store, signed)).orElse(List.of());
   }
 
   /**

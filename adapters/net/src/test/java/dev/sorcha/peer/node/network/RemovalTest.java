@@ -135,7 +135,7 @@ final class RemovalTest {
 
     assertThat(first.accepts(old)).isFalse();
     assertThat(first.accepts(prepared)).isFalse();
-    assertThat(first.network().removals().all())
+    assertThat(first.network().statements().roster().removals())
         .map(Removal::peer)
         .containsExactlyInAnyOrder(PeerIds.of(old), PeerIds.of(prepared));
   }
@@ -169,10 +169,9 @@ final class RemovalTest {
     exchange(first, office);
 
     assertThat(first.accepts(laptop.certificate())).isFalse();
-    assertThat(office.network().removals().all())
-        .filteredOn(it -> it.peer().equals(next))
+    assertThat(office.network().statements().roster().removalOf(next))
         .map(Removal::reason)
-        .containsExactly("stolen");
+        .contains("stolen");
   }
 
   @Test

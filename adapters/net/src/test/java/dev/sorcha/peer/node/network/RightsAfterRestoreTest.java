@@ -135,11 +135,6 @@ final class RightsAfterRestoreTest {
     assertThat(partner.roster().rightsOf(partner.id())).contains(expected);
 
     hub.tick();
-    assertThat(
-            hub.store
-                .about("leaf-rights/" + partner.id())
-                .map(it -> ((Claim.Rights) it.claim()).rights()))
-        .as("the only statement that a hub of version 0.3.0 reads")
-        .contains(expected);
+    assertThat(hub.roster().rightsOf(partner.id())).contains(expected);
   }
 }

@@ -68,7 +68,7 @@ final class TopicsVerifyCommand extends Subcommand {
       paramLabel = "DIR",
       converter = PathConverter.class,
       description =
-          "Folder with the signed member list: the files statements and removals from any member's"
+          "Folder with the signed member list: the file statements from any member's"
               + " network/ (default: the folder of --root).")
   private @Nullable Path members;
 

@@ -30,7 +30,7 @@ record VerifiedMember(String name, PeerId id, Optional<Instant> retiredAt) {
   /**
    * Looks the signer up. Only the root has to be trusted.
    *
-   * @param folder has the files {@code statements} and, optionally, {@code removals}
+   * @param folder has the file {@code statements}
    * @throws CommandFailed unless the key was allowed to publish the envelope at the signed time
    */
   static VerifiedMember of(Envelope envelope, Path rootFile, Path folder) throws CommandFailed {

@@ -210,7 +210,7 @@ public final class UnaryPeers {
         dialling.reconsider();
       }
       case Request.Notify _, Request.Get _, Request.OfChunks _ -> {}
-      case Request.Register _, Request.Removals _, Request.Statements _ -> {}
+      case Request.Register _, Request.Statements _ -> {}
     }
     hangUp(to, out);
     // An unimplemented method is no failure: the peer answers, and may serve only transactions.

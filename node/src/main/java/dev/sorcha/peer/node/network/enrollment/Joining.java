@@ -79,9 +79,7 @@ public final class Joining {
     if (!own.getPublicKey().equals(identity.certificate().getPublicKey())) {
       return Standing.KEY_REPLACED;
     }
-    // Without any removal, there is no need to verify the whole list before the start does.
-    if (!network.removals().all().isEmpty()
-        && network.statements().roster().removalOf(identity.id()).isPresent()) {
+    if (network.refuses(identity.id())) {
       return Standing.REMOVED;
     }
     return clock.instant().isAfter(own.getNotAfter().toInstant())

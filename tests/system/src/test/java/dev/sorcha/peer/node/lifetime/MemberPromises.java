@@ -207,7 +207,6 @@ record MemberPromises(Members members, MemberLedger ledger, Operators operators)
           .as("the removed machines to which %s has a link", machine)
           .isEmpty();
     }
-    assertThat(agreed.keysWithoutRemoval()).as("keys that older nodes would accept").isEmpty();
     for (Member machine : removed) {
       X509Certificate shown = machine.node().certificate();
       assertThatThrownBy(

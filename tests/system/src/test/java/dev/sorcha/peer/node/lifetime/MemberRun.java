@@ -150,12 +150,7 @@ final class MemberRun implements MemberListener {
     List<Statement> sent =
         switch (input) {
           case Input.FrameArrived(_, Frame.Members.Statements(var page), _) -> page.statements();
-          case Input.FrameArrived(_, Frame.Members.Removed(var removals), _) ->
-              removals.stream().map(Statement::of).toList();
-
           case Input.Answered(_, Response.Statements response) -> response.page().statements();
-          case Input.Answered(_, Response.Removals response) ->
-              response.removals().stream().map(Statement::of).toList();
           default -> List.of();
         };
     return sent.isEmpty() || receive(sent);

@@ -55,7 +55,6 @@ final class LeafAccessIT {
           String name = method.getFullMethodName();
           boolean isAllowed =
               (name.contains("PeerMembership/")
-                      && !name.endsWith("/ListRemovals")
                       && !name.endsWith("/SyncStatements"))
                   || name.endsWith("/Stream")
                   || name.endsWith("/Ping");

@@ -364,7 +364,6 @@ final class Tour implements AutoCloseable {
           200 POST /api/v1/peers/register       {"peerInfo":$PEER_INFO}
           200 GET  /api/v1/peers/list
           200 GET  /api/v1/peers/ping
-          200 GET  /api/v1/peers/removals
           200 POST /api/v1/transactions/notify  {"transactionHash":"$HASH","transactionSize":5}
           200 POST /api/v1/peers/statements     {}
           200 GET  /api/v1/transactions/$HASH
@@ -380,7 +379,6 @@ final class Tour implements AutoCloseable {
           OK TransactionDistribution/StreamTransaction {"transactionHash":"$HASH"}
           OK PeerCommunication/SendMessage {"messageType":"HEARTBEAT"}
           OK PeerCommunication/Stream      {"messageType":"HEARTBEAT"}
-          OK PeerMembership/ListRemovals
           OK PeerMembership/SyncStatements
           OK PeerMembership/Refuse
           FAILED_PRECONDITION PeerMembership/Join

@@ -292,16 +292,6 @@ public final class Authority {
     }
   }
 
-  /** Signs the removal of a former authority, which leads earlier releases to the present one. */
-  public Removal removeFormerAuthority(
-      PeerId peer, String name, String reason, PeerId present, Instant now) throws IOException {
-    try {
-      return Removals.signHandOver(key, network, new Removal(peer, name, reason, now, ""), present);
-    } catch (GeneralSecurityException unusable) {
-      throw new IOException("network: cannot sign: " + unusable.getMessage(), unusable);
-    }
-  }
-
   /** Signs claims with the next versions, and adds them to a store. */
   public void sign(StatementStore store, List<? extends Claim> claims) throws IOException {
     var _ = store.sign(key, claims);

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.node.network.authority;
 
-import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Statement;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,14 +14,6 @@ public final class ReceivedStatements {
   private static final Logger LOG = LoggerFactory.getLogger(ReceivedStatements.class);
 
   private ReceivedStatements() {}
-
-  /** Stores and returns the removals with a valid signature. */
-  public static List<Removal> removals(StatementStore store, List<String> signed) {
-    List<Removal> verified =
-        signed.stream().flatMap(one -> store.removals().verified(one).stream()).toList();
-    write(store, verified.stream().map(Statement::of).toList());
-    return verified;
-  }
 
   /** Stores and returns all statements, or none if one has no valid signature. */
   public static Optional<List<Statement>> statements(StatementStore store, List<String> signed) {

@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.members.Replication;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.members.StatementSet;
 import dev.sorcha.peer.node.keys.PeerIds;
+import dev.sorcha.peer.node.network.upgrade.RemovalsFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The signed membership of a private network, in the file {@code statements} with one statement per
- * line. Removals are also written to the file {@code removals}, which earlier releases read.
+ * line.
  *
  * <p>New statements are appended, and the file is rewritten once most of its lines are superseded.
  * Only one instance may write to a folder at a time. All methods are thread-safe.
@@ -40,10 +41,12 @@ public final class StatementStore {
   /** Superseded lines that are not worth a rewrite of a small file. */
   private static final int SPARE_LINES = 100;
 
+  private static final String FILE = "statements";
+
   private final String network;
   private final NetworkKey networkKey;
   private final Path file;
-  private final Removals removals;
+  private final RemovalsFile removalsFile;
   private final ShownCertificates shown = new ShownCertificates();
 
   // All further fields are guarded by this.
@@ -59,18 +62,19 @@ public final class StatementStore {
   private boolean removalsChanged;
   private int lines;
   private boolean mustRewrite;
+  private boolean isMigrating;
   private @Nullable Roster roster;
   private Consumer<List<Statement>> listener = _ -> {};
   private Runnable removalWatcher = () -> {};
 
-  /** Why the files are behind. It is read without the lock, which a slow disk can hold. */
+  /** Why the file is behind. It is read without the lock, which a slow disk can hold. */
   private volatile Optional<String> writeProblem = Optional.empty();
 
-  private StatementStore(String network, NetworkKey networkKey, Path file, Removals removals) {
+  private StatementStore(String network, NetworkKey networkKey, Path folder) {
     this.network = network;
     this.networkKey = networkKey;
-    this.file = file;
-    this.removals = removals;
+    this.file = folder.resolve(FILE);
+    this.removalsFile = new RemovalsFile(folder);
   }
 
   /**
@@ -79,21 +83,28 @@ public final class StatementStore {
    */
   public static StatementStore open(String network, X509Certificate root, Path folder)
       throws IOException {
-    NetworkKey key = new NetworkKey(root.getPublicKey());
-    Removals removals = Removals.open(network, key, folder.resolve("removals"));
-    StatementStore store = new StatementStore(network, key, folder.resolve("statements"), removals);
+    StatementStore store = new StatementStore(network, new NetworkKey(root.getPublicKey()), folder);
     store.load();
     return store;
   }
 
+  /** Whether a folder may have a removal. This is quick, because it verifies no signature. */
+  public static boolean mayHaveRemovals(Path folder) throws IOException {
+    return new RemovalsFile(folder).exists()
+        || LineFile.read(folder.resolve(FILE), Optional::of).intact().stream()
+            .anyMatch(line -> line.startsWith(Removals.PREFIX));
+  }
+
   private synchronized void load() throws IOException {
-    merge(removals.all().stream().map(Statement::of).toList());
+    isMigrating = removalsFile.exists();
+    LineFile.Content<Statement> unmigrated = LineFile.read(removalsFile.path(), this::verified);
+    merge(unmigrated.intact());
     LineFile.Content<Statement> content = LineFile.read(file, this::verified);
     merge(content.intact());
     lines = content.intact().size();
-    mustRewrite = content.damaged() > 0;
+    mustRewrite = content.damaged() > 0 || isMigrating;
     damage.put(file, content.damaged());
-    damage.put(file.resolveSibling("removals"), removals.damagedLines());
+    damage.put(removalsFile.path(), unmigrated.damaged());
     damage.values().removeIf(count -> count == 0);
   }
 
@@ -133,11 +144,6 @@ public final class StatementStore {
   /** The winning statement about a subject. */
   public synchronized Optional<Statement> about(String subject) {
     return set.about(subject);
-  }
-
-  /** The removals as earlier releases know them, one for each key. */
-  public Removals removals() {
-    return removals;
   }
 
   /** The certificates that were checked against this store. Some may lack an admission. */
@@ -202,7 +208,7 @@ public final class StatementStore {
       for (Claim claim : claims) {
         signed.add(signed(key, version.orElse(set.nextVersion()) + signed.size(), claim));
       }
-      write(signed, List.of());
+      write(signed);
       merge(signed);
     }
     announce(signed);
@@ -254,7 +260,7 @@ public final class StatementStore {
   }
 
   /**
-   * Rewrites damaged files, repeats a failed write, and tells the listener what peers have sent
+   * Rewrites a damaged file, completes the migration, repeats a failed write, and tells the listener what peers have sent
    * since the last review. The core normally has it already, but it ignores a message whose link
    * has closed or whose sender it has just banned.
    *
@@ -278,10 +284,10 @@ public final class StatementStore {
       throws IOException {
     List<Statement> added = merge(statements);
     added.forEach(onAdded);
-    write(added, Statement.removalsIn(statements));
+    write(added);
   }
 
-  /** Why the files lack statements that are in force, or why the last change was refused. */
+  /** Why the file lacks statements that are in force, or why the last change was refused. */
   public Optional<String> writeProblem() {
     return writeProblem;
   }
@@ -295,22 +301,20 @@ public final class StatementStore {
                 damaged,
                 count));
     damage.clear();
-    if (isDamaged || writeProblem.isPresent()) {
+    if (isDamaged || isMigrating || writeProblem.isPresent()) {
       try {
-        write(List.of(), Statement.removalsIn(set.all()));
+        write(List.of());
+        removalsFile.delete();
+        isMigrating = false;
       } catch (IOException _) {
-        // The problem stays recorded, and the next review tries again.
+        // A failed write stays recorded, and the next review tries again.
       }
     }
   }
 
-  private void write(List<Statement> added, List<Removal> removed) throws IOException {
+  private void write(List<Statement> added) throws IOException {
     try {
-      try {
-        writeStatements(added);
-      } finally {
-        var _ = removals.add(removed);
-      }
+      writeStatements(added);
       writeProblem = Optional.empty();
     } catch (IOException failed) {
       String problem =

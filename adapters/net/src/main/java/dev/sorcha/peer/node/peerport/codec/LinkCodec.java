@@ -272,8 +272,6 @@ public final class LinkCodec {
 
   Optional<Incoming> read(LinkFrame frame, PeerId from) throws MalformedMessageException {
     return switch (frame.getFrameCase()) {
-      case REMOVALS ->
-          Optional.of(new Incoming(MembersCodec.removals(frame.getRemovals(), rules), true));
       case STATEMENTS ->
           Optional.of(new Incoming(MembersCodec.statements(frame.getStatements(), rules), true));
       case CERTIFICATE -> {
@@ -486,16 +484,11 @@ public final class LinkCodec {
       case TUNNEL ->
           TunnelCodec.decode(message.getTunnel(), message.getTunnel().getId())
               .map(Frame.class::cast);
-      case HELD_REMOVALS ->
-          Optional.of(
-              new Frame.Members.Held(
-                  message.getHeldRemovals().getCount(), message.getHeldRemovals().getDigest()));
-      case ASK_REMOVALS -> Optional.of(new Frame.Members.Ask());
       case STATEMENT_DIGEST ->
           Optional.of(new Frame.Members.Digest(message.getStatementDigest().getDigest()));
       case ASK_STATEMENTS -> Optional.of(MembersCodec.query(message.getAskStatements()));
       // Only {@link #read} can check them.
-      case REMOVALS, STATEMENTS, CERTIFICATE -> Optional.empty();
+      case STATEMENTS, CERTIFICATE -> Optional.empty();
       // They carry other frames, and never reach the core.
       case FRAGMENT, RECEIPT, BODIES -> Optional.empty();
       case FRAME_NOT_SET -> Optional.empty();

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.peerport.codec;
 
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Statement;
@@ -10,14 +9,10 @@ import dev.sorcha.peer.core.boundary.StatementQuery;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.wire.communication.MessageType;
 import dev.sorcha.peer.wire.communication.PeerMessage;
-import dev.sorcha.peer.wire.link.AskRemovals;
 import dev.sorcha.peer.wire.link.AskStatements;
-import dev.sorcha.peer.wire.link.HeldRemovals;
 import dev.sorcha.peer.wire.link.LinkFrame;
-import dev.sorcha.peer.wire.link.Removals;
 import dev.sorcha.peer.wire.link.StatementDigest;
 import dev.sorcha.peer.wire.link.Statements;
-import dev.sorcha.peer.wire.membership.RemovalList;
 import dev.sorcha.peer.wire.membership.SyncRequest;
 import dev.sorcha.peer.wire.membership.SyncResponse;
 import java.io.IOException;
@@ -31,12 +26,6 @@ public final class MembersCodec {
 
   public static void encode(Frame.Members frame, LinkFrame.Builder out) {
     switch (frame) {
-      case Frame.Members.Held(var count, var digest) ->
-          out.setHeldRemovals(HeldRemovals.newBuilder().setCount(count).setDigest(digest));
-      case Frame.Members.Ask() -> out.setAskRemovals(AskRemovals.getDefaultInstance());
-      case Frame.Members.Removed(var removals) ->
-          out.setRemovals(
-              Removals.newBuilder().addAllSigned(removals.stream().map(Removal::signed).toList()));
       case Frame.Members.Digest(var digest) ->
           out.setStatementDigest(StatementDigest.newBuilder().setDigest(digest));
       case Frame.Members.Query(var query) ->
@@ -48,16 +37,6 @@ public final class MembersCodec {
     }
   }
 
-  /**
-   * Reads removals.
-   *
-   * @param rules verify the signatures
-   */
-  public static Frame removals(Removals message, TrustRules rules)
-      throws MalformedMessageException {
-    return new Frame.Members.Removed(verified(message.getSignedList(), rules));
-  }
-
   /** Whether a message of a link has signatures that must be verified. It reads only one tag. */
   public static boolean isSigned(PeerMessage message) {
     try {
@@ -65,7 +44,7 @@ public final class MembersCodec {
           message.getMessageType() == MessageType.LINK_FRAME
               ? message.getPayload().newCodedInput().readTag() >>> 3
               : 0;
-      return field == LinkFrame.STATEMENTS_FIELD_NUMBER || field == LinkFrame.REMOVALS_FIELD_NUMBER;
+      return field == LinkFrame.STATEMENTS_FIELD_NUMBER;
     } catch (IOException unreadable) {
       return false;
     }
@@ -73,30 +52,7 @@ public final class MembersCodec {
 
   /** Whether the response to a call has signatures that must be verified. */
   public static boolean isSigned(Request call) {
-    return call instanceof Request.Statements || call instanceof Request.Removals;
-  }
-
-  /** Answers a peer without a stream. */
-  public static RemovalList list(Response.Removals answer) {
-    return RemovalList.newBuilder()
-        .addAllSigned(answer.removals().stream().map(Removal::signed).toList())
-        .build();
-  }
-
-  /** Reads the answer of a peer without a stream. */
-  public static Response removals(Request.Removals request, RemovalList message, TrustRules rules)
-      throws MalformedMessageException {
-    return new Response.Removals(request, verified(message.getSignedList(), rules));
-  }
-
-  private static List<Removal> verified(List<String> signed, TrustRules rules)
-      throws MalformedMessageException {
-    FieldRange.atMost("removals", signed.size(), Frame.Members.MAX_REMOVALS);
-    List<Removal> verified = rules.acceptRemovals(signed);
-    if (verified.size() < signed.size()) {
-      throw new MalformedMessageException("removals without the signature of the authority");
-    }
-    return verified;
+    return call instanceof Request.Statements;
   }
 
   static Frame query(AskStatements message) throws MalformedMessageException {

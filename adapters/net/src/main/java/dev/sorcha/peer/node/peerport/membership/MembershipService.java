@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.peerport.membership;
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Caller;
 import dev.sorcha.peer.core.boundary.Exclusion;
-import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -21,8 +20,6 @@ import dev.sorcha.peer.wire.membership.Membership;
 import dev.sorcha.peer.wire.membership.PeerMembershipGrpc;
 import dev.sorcha.peer.wire.membership.Refusal;
 import dev.sorcha.peer.wire.membership.RefusalNoted;
-import dev.sorcha.peer.wire.membership.RemovalList;
-import dev.sorcha.peer.wire.membership.RemovalsRequest;
 import dev.sorcha.peer.wire.membership.RenewRequest;
 import dev.sorcha.peer.wire.membership.SyncRequest;
 import dev.sorcha.peer.wire.membership.SyncResponse;
@@ -197,18 +194,6 @@ public final class MembershipService extends PeerMembershipGrpc.PeerMembershipIm
         .addAllStatements(issued.statements())
         .setLifetimeSeconds(issued.lifetime().toSeconds())
         .build();
-  }
-
-  @Override
-  public void listRemovals(RemovalsRequest request, StreamObserver<RemovalList> answer) {
-    if (isAdmitted(answer)) {
-      inbox.serve(
-          CallerInterceptor.current(),
-          () -> new Request.Removals(request.getDigest(), request.getFrom()),
-          Response.Removals.class,
-          MembersCodec::list,
-          answer);
-    }
   }
 
   @Override

@@ -39,7 +39,6 @@ import dev.sorcha.peer.wire.discovery.PeerListResponse;
 import dev.sorcha.peer.wire.discovery.PingResponse;
 import dev.sorcha.peer.wire.discovery.RegisterPeerRequest;
 import dev.sorcha.peer.wire.discovery.RegisterPeerResponse;
-import dev.sorcha.peer.wire.membership.RemovalList;
 import dev.sorcha.peer.wire.membership.SyncResponse;
 import dev.sorcha.peer.wire.transaction.NotificationAck;
 import dev.sorcha.peer.wire.transaction.TransactionResponse;
@@ -344,9 +343,6 @@ public final class RestCalls {
       case Request.Notify(var announcement) ->
           RestExchange.Message.post(
               RestRoutes.NOTIFY, RestJson.of(messages.notification(announcement)));
-      case Request.Removals(var digest, var from) ->
-          RestExchange.Message.get(
-              RestRoutes.REMOVALS + "?digest=" + digest + "&from=" + from, RestAnswer.JSON);
       case Request.Statements call ->
           RestExchange.Message.post(RestRoutes.STATEMENTS, RestJson.of(MembersCodec.encode(call)));
       case Request.Get _, Request.GetPart _, Request.Stream _ ->
@@ -415,9 +411,6 @@ public final class RestCalls {
       case Request.Get get -> found(get, bytes);
       case Request.GetPart _, Request.Stream _ ->
           throw new MalformedMessageException("whole body instead of the requested range");
-      case Request.Removals asked ->
-          MembersCodec.removals(
-              asked, RestJson.read(content, RemovalList.newBuilder()).build(), rules);
       case Request.Statements call ->
           MembersCodec.decode(
               call, RestJson.read(content, SyncResponse.newBuilder()).build(), rules);

@@ -42,9 +42,6 @@ public final class RestRoutes {
   static final String NOTIFY = "/api/v1/transactions/notify";
   public static final String TRANSACTIONS = "/api/v1/transactions/";
 
-  /** Removals of members in a private network. */
-  static final String REMOVALS = "/api/v1/peers/removals";
-
   /** Statements about the members of a private network. */
   static final String STATEMENTS = "/api/v1/peers/statements";
 
@@ -156,7 +153,7 @@ public final class RestRoutes {
   private static List<String> methodsOf(String path) {
     return switch (path) {
       case REGISTER, NOTIFY, STATEMENTS -> List.of("POST");
-      case LIST, PING, REMOVALS -> List.of("GET");
+      case LIST, PING -> List.of("GET");
       default ->
           path.startsWith(TRANSACTIONS) && path.length() > TRANSACTIONS.length()
               ? List.of("GET")
@@ -186,7 +183,6 @@ public final class RestRoutes {
         OriginalMessages.requireSender(message.getSenderPeerId(), caller.id());
         yield new Request.Notify(OriginalMessages.announcement(message));
       }
-      case REMOVALS -> new Request.Removals(position(http, "digest"), number(http, "from"));
       case STATEMENTS ->
           MembersCodec.decode(
               RestJson.read(http.content(), SyncRequest.newBuilder()).build(), rules);
@@ -222,15 +218,6 @@ public final class RestRoutes {
     }
   }
 
-  private static long position(RestRequest http, String name) throws MalformedMessageException {
-    String text = http.parameter(name).orElse("0");
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException notOne) {
-      throw new MalformedMessageException(name + ": '" + text + "' (expected: a number)");
-    }
-  }
-
   private RestAnswer answer(RestRequest http, Response response) {
     return switch (response) {
       case Response.Ack ack -> json(OriginalMessages.ack(ack));
@@ -253,7 +240,6 @@ public final class RestRoutes {
           RestAnswer.problem(404, "Not Found", "this node cannot serve this chunk");
       case Response.Contents contents ->
           RestAnswer.problem(404, "Not Found", "ask for a range of bytes");
-      case Response.Removals answer -> json(MembersCodec.list(answer));
       case Response.Statements answer -> json(MembersCodec.encode(answer));
       case Response.Later(_, var pause) -> atLimit(pause);
       case Response.Pong pong -> json(messages.pong(pong));

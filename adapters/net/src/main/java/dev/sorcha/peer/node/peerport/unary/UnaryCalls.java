@@ -26,15 +26,12 @@ import dev.sorcha.peer.wire.discovery.PeerListRequest;
 import dev.sorcha.peer.wire.discovery.PingRequest;
 import dev.sorcha.peer.wire.discovery.RegisterPeerRequest;
 import dev.sorcha.peer.wire.membership.PeerMembershipGrpc;
-import dev.sorcha.peer.wire.membership.RemovalList;
-import dev.sorcha.peer.wire.membership.RemovalsRequest;
 import dev.sorcha.peer.wire.membership.SyncResponse;
 import dev.sorcha.peer.wire.transaction.TransactionDistributionGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -232,15 +229,6 @@ public final class UnaryCalls {
                   new ChunkReader(
                       target.peer(), stream, inbox, why -> dropIfLost(target, channel, why)));
       case Request.GetPart _ -> notOfGrpc(target, request);
-      case Request.Removals asked ->
-          PeerMembershipGrpc.newStub(channel)
-              .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
-              .listRemovals(
-                  RemovalsRequest.newBuilder()
-                      .setDigest(asked.digest())
-                      .setFrom(asked.from())
-                      .build(),
-                  answer(target, channel, asked, list -> removals(asked, list)));
       case Request.Statements call ->
           PeerMembershipGrpc.newStub(channel)
               .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
@@ -252,15 +240,6 @@ public final class UnaryCalls {
               PingRequest.newBuilder().setPeerId(messages.self()).build(),
               answer(
                   target, channel, ping, response -> new Response.Pong(ping, NetworkState.ONLINE)));
-    }
-  }
-
-  /** Unsigned removals are ignored: the next question goes to other peers, too. */
-  private Response removals(Request.Removals asked, RemovalList list) {
-    try {
-      return MembersCodec.removals(asked, list, channels.rules());
-    } catch (MalformedMessageException unsigned) {
-      return new Response.Removals(asked, List.of());
     }
   }
 

@@ -28,8 +28,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class StatementStoreTest {
 
@@ -105,20 +103,18 @@ final class StatementStoreTest {
 
   @Test
   void halfWrittenLineDoesNotHideTheNextOne() throws Exception {
-    for (String name : List.of("statements", "removals")) {
-      Files.write(folder.resolve(name), new byte[] {'c', (byte) 0xff}, StandardOpenOption.CREATE);
-    }
+    Files.write(folder.resolve("statements"), new byte[] {'c', (byte) 0xff});
     StatementStore damaged = open();
 
     damaged.sign(key, ROOT);
     damaged.addRemovals(List.of(removal("stolen")));
 
     assertThat(open().all()).hasSize(2);
-    assertThat(open().removals().all()).anyMatch(it -> it.peer().equals(LAPTOP));
+    assertThat(open().roster().removalOf(LAPTOP)).isPresent();
   }
 
   @Test
-  void removalsAreSharedWithEarlierReleasesThroughTheirFile() throws Exception {
+  void removalsInTheFileOfEarlierReleasesCount() throws Exception {
     Removal replaced = removal(Removal.replacedBy(NEXT));
     Files.writeString(folder.resolve("removals"), replaced.signed() + "\n");
     StatementStore upgraded = open();
@@ -128,6 +124,50 @@ final class StatementStoreTest {
     upgraded.addRemovals(List.of(removal("stolen")));
 
     assertThat(open().roster().removalOf(NEXT)).map(Removal::reason).contains("stolen");
+  }
+
+  @Test
+  void fileOfRemovalsIsDeletedOnlyOnceItsLinesAreSavedAsStatements() throws Exception {
+    Removal removal = removal("stolen");
+    Path file = Files.writeString(folder.resolve("removals"), removal.signed() + "\n");
+    StatementStore upgraded = open();
+    assertThat(StatementStore.mayHaveRemovals(folder)).isTrue();
+    assertThat(folder.resolve("statements")).as("after a mere read").doesNotExist();
+
+    Path obstacle = Files.createDirectories(folder.resolve("statements/obstacle"));
+    upgraded.review();
+    assertThat(file).exists();
+
+    Files.delete(obstacle);
+    Files.delete(folder.resolve("statements"));
+    upgraded.review();
+    assertThat(file).doesNotExist();
+    assertThat(open().all()).containsExactly(Statement.of(removal));
+
+    // A power cut can undo the deletion.
+    Files.writeString(file, removal.signed() + "\n");
+    open().review();
+    assertThat(file).doesNotExist();
+    assertThat(Files.readAllLines(folder.resolve("statements"))).containsExactly(removal.signed());
+  }
+
+  @Test
+  void quickCheckFindsOnlyRemovals() throws Exception {
+    store.sign(key, MembershipStatements.CLAIMS);
+    assertThat(StatementStore.mayHaveRemovals(folder)).isFalse();
+
+    store.addRemovals(List.of(removal("stolen")));
+    assertThat(StatementStore.mayHaveRemovals(folder)).isTrue();
+  }
+
+  @Test
+  void storedHandOverRemovesTheFormerAuthorityAndNotItsSuccessor() throws Exception {
+    String successor = Removal.replacedBy(NEXT);
+    Removal text = Removals.sign(key, "acme", LAPTOP, "laptop disk lost", successor, Instant.EPOCH);
+    Files.writeString(folder.resolve("statements"), text.signed() + "\n");
+
+    assertThat(open().roster().memberRemovalOf(LAPTOP)).map(Removal::reason).contains("disk lost");
+    assertThat(open().roster().removalOf(NEXT)).isEmpty();
   }
 
   @Test
@@ -155,10 +195,9 @@ final class StatementStoreTest {
     assertThat(open().all()).containsExactly(received);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"statements", "removals"})
-  void unwrittenRemovalIsReportedUntilAReviewHasWrittenIt(String name) throws Exception {
-    Path obstacle = Files.createDirectory(folder.resolve(name));
+  @Test
+  void unwrittenRemovalIsReportedUntilAReviewHasWrittenIt() throws Exception {
+    Path obstacle = Files.createDirectory(folder.resolve("statements"));
     Removal removal = removal("stolen");
     assertThatThrownBy(() -> store.receive(List.of(Statement.of(removal))))
         .isInstanceOf(IOException.class);
@@ -169,7 +208,7 @@ final class StatementStoreTest {
     store.review();
 
     assertThat(store.writeProblem()).isEmpty();
-    assertThat(Files.readAllLines(folder.resolve(name))).containsExactly(removal.signed());
+    assertThat(Files.readAllLines(folder.resolve("statements"))).containsExactly(removal.signed());
   }
 
   @Test

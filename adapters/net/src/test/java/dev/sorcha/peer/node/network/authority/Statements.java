@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.network.authority;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Removal;
+import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.OwnCertificate;
@@ -25,13 +26,11 @@ public final class Statements implements FuzzTarget {
   private static final Base64.Encoder TO_TEXT = Base64.getUrlEncoder().withoutPadding();
 
   private final KeyPair key;
-  private final Removals removals;
+  private final StatementStore store;
 
   public Statements() throws Exception {
     key = KeyFiles.newKey();
-    removals =
-        Removals.open(
-            "acme", OwnCertificate.issue(key.getPrivate()), Path.of("no-file-of-earlier-removals"));
+    store = StatementStore.open("acme", OwnCertificate.issue(key.getPrivate()), Path.of("no-folder"));
   }
 
   @Override
@@ -53,14 +52,13 @@ public final class Statements implements FuzzTarget {
 
   @Override
   public void check(byte[] input) throws Exception {
-    assertThat(removals.verified(new String(input, StandardCharsets.UTF_8))).isEmpty();
+    assertThat(store.verified(new String(input, StandardCharsets.UTF_8))).isEmpty();
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(key.getPrivate());
     signature.update(input);
     String signed = TO_TEXT.encodeToString(input) + "." + TO_TEXT.encodeToString(signature.sign());
-    removals
-        .verified(signed)
-        .ifPresent(removal -> {
+    Statement.removalsIn(store.verified(signed).stream().toList())
+        .forEach(removal -> {
           assertThat(removal.signed()).isEqualTo(signed).hasSizeLessThanOrEqualTo(2_000);
           removal
               .successor()

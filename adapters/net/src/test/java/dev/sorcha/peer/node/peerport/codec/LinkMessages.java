@@ -53,8 +53,6 @@ public final class LinkMessages implements FuzzTarget {
     TxId id = body.id();
     List<Frame> frames = new ArrayList<>(LinkCodecTest.FRAMES);
     frames.add(new Frame.AskDialBack(5001));
-    frames.add(new Frame.Members.Held(2, 7));
-    frames.add(new Frame.Members.Ask());
     frames.add(new Frame.Members.Digest(7));
     frames.add(new Frame.Members.Query(new Replication().firstCall().query()));
     frames.add(new Frame.Large.AskContents(id));

@@ -43,7 +43,6 @@ public final class HttpAnswers implements FuzzTarget {
           new Request.Notify(new Announcement(BODY.id(), 3)),
           new Request.Get(BODY.id()),
           new Request.GetPart(BODY.id(), 1, 70_000),
-          new Request.Removals(0, 0),
           new Replication().firstCall());
 
   @Override

@@ -106,7 +106,6 @@ public final class HttpRequests implements FuzzTarget {
         assertThat(part.chunkIndex()).isBetween(0, Frame.Large.MAX_BODY_CHUNKS - 1);
         yield new Response.Part(part, part.chunkIndex(), 70_000, Chunk.of(new byte[100]));
       }
-      case Request.Removals removals -> new Response.Removals(removals, List.of());
       case Request.Statements call -> Response.Statements.none(call);
       case Request.Stream stream -> new Response.NoPart(stream);
     };

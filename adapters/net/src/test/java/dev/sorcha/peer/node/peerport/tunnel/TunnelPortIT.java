@@ -190,7 +190,7 @@ final class TunnelPortIT {
     others.addAll(PeerCommunicationGrpc.getServiceDescriptor().getMethods());
     others.addAll(PeerDiscoveryGrpc.getServiceDescriptor().getMethods());
     others.add(PeerMembershipGrpc.getRelayToAuthorityMethod());
-    others.add(PeerMembershipGrpc.getListRemovalsMethod());
+    others.add(PeerMembershipGrpc.getSyncStatementsMethod());
     others.add(PeerMembershipGrpc.getRefuseMethod());
 
     assertThat(others).allMatch(method -> statusOf(tunnel, method) == Status.Code.UNIMPLEMENTED);
