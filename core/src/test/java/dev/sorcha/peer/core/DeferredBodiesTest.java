@@ -13,7 +13,6 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A reader of the log waits for what the outbox is sending, and for everything behind it. */
@@ -58,7 +57,7 @@ final class DeferredBodiesTest {
 
   private void readPage() {
     var query = Samples.query(0, Duration.ZERO);
-    node.sends(reader, new Frame.History.Ask(0, Optional.of(query)));
+    node.sends(reader, new Frame.History.Ask(0, query));
     Effect.ListLog request = only(Effect.ListLog.class, node.written()).getFirst();
     node.happens(new ListedLog(List.of(ENTRY, LATER), START).handle(request, START));
   }

@@ -330,7 +330,7 @@ final class HubTest {
     var query = Samples.query(1, YEAR);
     var details =
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
-    hub.sends(former, new Frame.History.Ask(7, Optional.of(query)));
+    hub.sends(former, new Frame.History.Ask(7, query));
     hub.happens(
         new Input.ListedForLeaf(
             new Effect.ListForLeaf(former, 7, query),

@@ -594,7 +594,7 @@ final class LeafComparisonTest {
       hub.sends(
           MEMBER,
           new Frame.History.Page(
-              after, rest, List.of(), log.size(), log.size(), Optional.of(details)));
+              after, rest, List.of(), log.size(), log.size(), details));
     } else if (frame instanceof Frame.History.Get(_, var ids)) {
       hub.sends(MEMBER, new Frame.History.Unavailable(ids, List.of()));
     }

@@ -100,7 +100,7 @@ final class LeafReadsTest {
 
   private void asks(PeerId from, long run, long after) {
     var query = Samples.query(run, YEAR);
-    hub.sends(from, new Frame.History.Ask(after, Optional.of(query)));
+    hub.sends(from, new Frame.History.Ask(after, query));
   }
 
   /** Answers for the index, and returns the number of pages that it was asked for. */

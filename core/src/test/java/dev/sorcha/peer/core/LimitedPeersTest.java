@@ -152,7 +152,7 @@ final class LimitedPeersTest {
     var details =
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
     reader.sends(
-        peer(1), new Frame.History.Page(0, List.of(listed), List.of(), 1, 1, Optional.of(details)));
+        peer(1), new Frame.History.Page(0, List.of(listed), List.of(), 1, 1, details));
     reader.happens(new Input.MissingFound(peer(1), new LookupFor.Page(1), List.of(listed.id())));
     reader.happens(new Input.BatchEnded());
 

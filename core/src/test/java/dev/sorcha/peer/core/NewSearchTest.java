@@ -40,7 +40,7 @@ final class NewSearchTest {
     List<TxId> pruned = List.of(tx("pruned").id());
     var contact = Optional.of(new PageDetails.FirstContact(0, 0, YEAR));
     var details = new PageDetails(1, false, pruned, Duration.ZERO, List.of(), List.of(), contact);
-    node.sends(MEMBER, new Frame.History.Page(0, List.of(), List.of(), 1, 9, Optional.of(details)));
+    node.sends(MEMBER, new Frame.History.Page(0, List.of(), List.of(), 1, 9, details));
     answerAsAnEmptyStore();
 
     assertThat(only(Effect.SaveCatchUp.class, node.written()))

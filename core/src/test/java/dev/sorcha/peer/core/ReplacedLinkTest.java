@@ -13,8 +13,8 @@ import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A peer that reads the log opens a second link so soon that it looks like a crossing dial. */
@@ -31,7 +31,7 @@ final class ReplacedLinkTest {
     PeerId reader = Samples.peer(1);
     LinkId first = node.dialled(1);
     node.saysHello(1);
-    node.sends(reader, new Frame.History.Ask(0, Optional.empty()));
+    node.sends(reader, new Frame.History.Ask(0, Samples.query(0, Duration.ZERO)));
     for (int i = 0; i < HistoryConfig.DEFAULT.inLink(); i++) {
       assertThat(fetch(reader, tx("lost " + i))).containsExactly(first);
     }

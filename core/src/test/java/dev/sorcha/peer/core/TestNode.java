@@ -207,7 +207,7 @@ final class TestNode {
     var details =
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
     int end = recent.size();
-    sends(peer, new Frame.History.Page(0, List.of(), recent, end, end, Optional.of(details)));
+    sends(peer, new Frame.History.Page(0, List.of(), recent, end, end, details));
   }
 
   /** Which of these transactions a round of reconciliation names to a peer that has none. */

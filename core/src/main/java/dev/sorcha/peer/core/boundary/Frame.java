@@ -272,8 +272,7 @@ public sealed interface Frame {
 
   /**
    * Reads a neighbour's log (see {@code core.history}). The reader asks for page after page, and
-   * for the bodies that it lacks. Only between peers that exchanged hellos. Version 0.1.0 sends no
-   * query and no details, and only its archive nodes serve their log.
+   * for the bodies that it lacks. Only between peers that exchanged hellos.
    */
   sealed interface History extends Frame {
 
@@ -282,24 +281,16 @@ public sealed interface Frame {
      *
      * @param after the last position that the sender has read; 0 for none
      */
-    record Ask(long after, Optional<LogQuery> query) implements History {
-
-      /** A request of version 0.1.0. */
-      public Ask(long after) {
-        this(after, Optional.empty());
-      }
-    }
+    record Ask(long after, LogQuery query) implements History {}
 
     /**
      * Answers an {@link Ask}. Bodies above {@link #MAX_WHOLE} travel in chunks.
      *
      * @param after the position that was asked for, or the end of the previous page
      * @param old transactions that reconciliation does not offer
-     * @param recent all others. Without details, the receiver fetches them like announced ones. A
-     *     page names at most {@link #MAX_ANNOUNCED} transactions
+     * @param recent all others. A page names at most {@link #MAX_ANNOUNCED} transactions
      * @param next the last position that the page covers
-     * @param end {@code next} plus the number of later records. On an empty page without details,
-     *     it is the largest sequence that the sender may have given
+     * @param end {@code next} plus the number of later records
      */
     record Page(
         long after,
@@ -307,18 +298,12 @@ public sealed interface Frame {
         List<Announcement> recent,
         long next,
         long end,
-        Optional<PageDetails> details)
+        PageDetails details)
         implements History {
 
       public Page {
         old = List.copyOf(old);
         recent = List.copyOf(recent);
-      }
-
-      /** A page of version 0.1.0. */
-      public Page(
-          long after, List<Announcement> old, List<Announcement> recent, long next, long end) {
-        this(after, old, recent, next, end, Optional.empty());
       }
     }
 

@@ -100,9 +100,7 @@ public final class HubPositions {
     onChanged.run();
   }
 
-  /**
-   * Returns the leaf's part of a request. A cursor of version 0.3.0 counts for its present rights.
-   */
+  /** Returns the leaf's part of a request. A cursor without patterns counts for its present rights. */
   public Optional<LeafQuery> queryFor(PeerId hub, HistoryConfig config) {
     if (!isLeaf) {
       return Optional.empty();
@@ -123,8 +121,7 @@ public final class HubPositions {
 
   /** False for a page that an abandoned read had requested for other patterns. */
   public boolean accepts(PeerId hub, Frame.History.Page page) {
-    return page.details()
-        .flatMap(PageDetails::scope)
+    return page.details().scope()
         .map(it ->
             isLeaf
                 && (it.changed().isPresent()
@@ -139,18 +136,10 @@ public final class HubPositions {
     return before.filter(it -> it.needsRewindFor(patterns)).isPresent();
   }
 
-  /** A page is about to move the cursor from this position. */
-  public void onPage(PeerId hub, PageDetails page, LogPosition cursor, Instant arrivedAt) {
+  /** A page is about to move the cursor. */
+  public void onPage(PeerId hub, PageDetails page, Instant arrivedAt) {
     if (at(hub).isEmpty()) {
       page.scope().ifPresent(_ -> put(hub, HubReading.of(List.of())));
-    } else if (page.scope().isEmpty()) {
-      // Version 0.3.0 names no patterns, so its pages count only for those that were never
-      // withdrawn.
-      List<String> own = ownPatterns.get().orElse(patternsAt(hub));
-      if (!TopicPatterns.matchesAll(own, patternsAt(hub))) {
-        var kept = patternsAt(hub).stream().filter(it -> TopicPatterns.matches(own, it)).toList();
-        var _ = onPatterns(hub, kept, cursor);
-      }
     }
     page.scope()
         .flatMap(LeafScope::doubt)

@@ -87,16 +87,12 @@ public final class LeafPages {
 
   /** A leaf asks for pages. The request replaces an earlier one. */
   public void onAsk(PeerId from, Frame.History.Ask ask, Instant now, Effects out) {
-    if (ask.query().isEmpty()) {
-      out.send(from, new Frame.History.Refused());
-      return;
-    }
     if (!readers.containsKey(from)) {
       readers.values().removeIf(it -> !it.isLinked && !it.isListing && !it.nextScanAt.isAfter(now));
     }
     Reader reader = readers.computeIfAbsent(from, _ -> new Reader());
     reader.isLinked = true;
-    reader.asked = Optional.of(new Effect.ListForLeaf(from, ask.after(), ask.query().get()));
+    reader.asked = Optional.of(new Effect.ListForLeaf(from, ask.after(), ask.query()));
     list(reader, now, out);
   }
 
@@ -232,7 +228,7 @@ public final class LeafPages {
         isOld ? List.of() : entries,
         page.next(),
         page.next() + page.remaining(),
-        Optional.of(page.details().withLosses(losses).withScope(scope)));
+        page.details().withLosses(losses).withScope(scope));
   }
 
   /** The index has something for a leaf that had read it to its end. */

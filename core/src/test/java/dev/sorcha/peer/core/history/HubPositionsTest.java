@@ -55,9 +55,9 @@ final class HubPositionsTest {
   @Test
   void pagesOfVersion030DoNotAdvanceAReturnedPattern() {
     granted = List.of("news");
-    positions.onPage(OLDER, page(Optional.empty()), at(10), STARTED);
+    positions.onPage(OLDER, page(Optional.empty()), STARTED);
     granted = BOTH;
-    positions.onPage(OLDER, page(Optional.empty()), at(20), STARTED);
+    positions.onPage(OLDER, page(Optional.empty()), STARTED);
     read(OLDER, STARTED);
 
     assertThat(positions.onPatterns(OLDER, BOTH, at(30))).isTrue();
@@ -70,7 +70,7 @@ final class HubPositionsTest {
   void onlyALaterReadOfAnOlderHubThatIsUpToDateRefutesADoubt() {
     query(YOUNGER);
     var scope = LeafScope.of(BOTH).with(new LeafScope.Doubt(DOUBT.id(), Duration.ZERO));
-    positions.onPage(YOUNGER, page(Optional.of(scope)), at(0), STARTED);
+    positions.onPage(YOUNGER, page(Optional.of(scope)), STARTED);
     read(OLDER, STARTED.minusSeconds(1));
     read(YOUNGER, STARTED.plusSeconds(1));
     isUpToDate = false;

@@ -165,7 +165,7 @@ final class InquiriesTest {
     page(HUB, false, List.of());
 
     assertThat(sent(HUB, Frame.History.Ask.class))
-        .extracting(it -> it.query().orElseThrow().agreedRound())
+        .extracting(it -> it.query().agreedRound())
         .containsExactly(0L, 0L, 0L);
   }
 
@@ -370,7 +370,7 @@ final class InquiriesTest {
     reader.onPage(
         from,
         new Frame.History.Page(
-            after, entries, List.of(), after + 1, after + 1, Optional.of(details)),
+            after, entries, List.of(), after + 1, after + 1, details),
         now,
         out);
     findBodyMissing(from, new LookupFor.Page(after + 1));

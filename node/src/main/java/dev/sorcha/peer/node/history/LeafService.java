@@ -78,8 +78,7 @@ public final class LeafService {
     OptionalLong cursor =
         request
             .read()
-            .flatMap(read ->
-                read.query().map(it -> file.resolve(new LogPosition(it.run(), read.after()))))
+            .map(read -> file.resolve(new LogPosition(read.query().run(), read.after())))
             .orElse(OptionalLong.empty());
     var _ =
         topicsFor(request.isForLeaf())

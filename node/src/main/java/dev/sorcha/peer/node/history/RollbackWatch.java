@@ -45,8 +45,7 @@ public final class RollbackWatch implements InputObserver {
     }
     for (Effect effect : effects) {
       if (effect instanceof Effect.ListLog(var reader, var ask)
-          && ask.query().isPresent()
-          && isForgotten(reader, new LogPosition(ask.query().get().run(), ask.after()))) {
+          && isForgotten(reader, new LogPosition(ask.query().run(), ask.after()))) {
         onShown(reader, ask.after());
       } else if (effect instanceof Effect.ListForLeaf request
           && store.jumps().skippedPositionsAfter(request.after()).isPresent()) {
@@ -57,7 +56,7 @@ public final class RollbackWatch implements InputObserver {
 
   /** A machine that was rolled back with its memory keeps its run, but not its last records. */
   private boolean isBeyondThePresentRun(Input.LogListed listed) {
-    return listed.ask().query().filter(it -> it.run() == file.run()).isPresent()
+    return listed.ask().query().run() == file.run()
         && listed.page().flatMap(it -> it.details().firstContact()).isPresent()
         && readersIn(file).contains(listed.reader());
   }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -106,17 +108,18 @@ final class MissingTransactionsTest {
 
       assertThat(first.next()).isGreaterThan(RestoredHistory.MIN_JUMP);
       assertThat(first.end() - first.next()).isEqualTo(5);
-      assertThat(page(store, Long.MAX_VALUE).end()).isEqualTo(store.lastSequence());
     }
   }
 
   private HistoryPage page(TransactionStore store, long after) throws StoreException {
     HistoryFile file = HistoryFile.read(folder, RetentionSettings.DEFAULT, false);
     var _ = file.load(store, Duration.ofDays(7), 1, Instant.now());
+    Optional<Duration> none = Optional.empty();
+    var query = new LogQuery(file.run(), 1, 0, true, false, none, none, false, Duration.ZERO, Instant.now(), Optional.empty());
     CompletableFuture<Input> listed = new CompletableFuture<>();
     store
         .pages()
-        .list(new Effect.ListLog(PEER, new Frame.History.Ask(after)), file, listed::complete);
+        .list(new Effect.ListLog(PEER, new Frame.History.Ask(after, query)), file, listed::complete);
     return ((Input.LogListed) listed.join()).page().orElseThrow();
   }
 

@@ -84,12 +84,12 @@ public final class WireSize {
           case Frame.DialedBack(var outcome, var seenAt) -> 4 + seenAt.length();
           case Frame.Goodbye goodbye -> 2;
           case Frame.Recon recon -> of(recon);
-          case Frame.History.Ask ask -> NUMBER + (ask.query().isPresent() ? 5 * NUMBER : 0);
+          case Frame.History.Ask ask -> 6 * NUMBER;
           case Frame.History.Page page ->
               3 * NUMBER
                   + 2 * LISTS
                   + (page.old().size() + page.recent().size()) * ENTRY
-                  + page.details().map(WireSize::of).orElse(0);
+                  + of(page.details());
           case Frame.History.Unavailable(var missing, var deferred) ->
               (missing.size() + deferred.size()) * ID;
           case Frame.History.AskHints(_, var read) ->

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LinkId;
+import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -26,11 +27,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -295,6 +298,8 @@ final class FullBoundsIT {
 
   /** A peer that asks for more bodies from the log than its line holds, and does not read them. */
   private static HostilePeer.Script holdingHistory(TxId body) {
+    Optional<Duration> none = Optional.empty();
+    var query = new LogQuery(0, 1, 0, true, false, none, none, false, Duration.ZERO, Instant.now(), Optional.empty());
     return new HostilePeer.Script() {
       private int turns;
       private volatile boolean isServed;
@@ -302,7 +307,7 @@ final class FullBoundsIT {
       @Override
       public void attacks(HostilePeer self, LinkId link) {
         if (!isServed && turns++ % 10 == 0) {
-          self.send(link, new Frame.History.Ask(KNOWN));
+          self.send(link, new Frame.History.Ask(KNOWN, query));
           self.send(link, new Frame.History.Get(KNOWN, Collections.nCopies(1_000, body)));
         } else if (isServed) {
           self.stopReading();

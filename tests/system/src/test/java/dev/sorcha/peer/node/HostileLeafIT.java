@@ -157,7 +157,7 @@ final class HostileLeafIT implements HostilePeer.Script {
     await()
         .atMost(Nodes.SOON)
         .until(() -> {
-          peer.sendAll(new Frame.History.Ask(0, Optional.of(all)));
+          peer.sendAll(new Frame.History.Ask(0, all));
           return heard.stream()
               .anyMatch(frame -> frame instanceof Frame.History.Page && names(frame, price));
         });

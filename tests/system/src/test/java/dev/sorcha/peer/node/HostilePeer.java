@@ -251,7 +251,7 @@ final class HostilePeer implements AutoCloseable {
   private static Frame emptyPage(long after) {
     var details =
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
-    return new Frame.History.Page(after, List.of(), List.of(), after, after, Optional.of(details));
+    return new Frame.History.Page(after, List.of(), List.of(), after, after, details);
   }
 
   /** Binds the socket of a dial. */

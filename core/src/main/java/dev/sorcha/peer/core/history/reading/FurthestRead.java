@@ -20,7 +20,7 @@ final class FurthestRead {
 
   /** If the first read to reach a time lacks nothing there, gossip has brought those records. */
   void onComplete(PeerId from, ReadPage page, LogMemory memory) {
-    OptionalInstant at = page.oldAt();
+    OptionalInstant at = OptionalInstant.of(page.oldAt());
     // A log gives the age zero to a record whose time it cannot read.
     if (!at.isAfter(reachedAt) || !at.isBefore(page.arrivedAt())) {
       return;

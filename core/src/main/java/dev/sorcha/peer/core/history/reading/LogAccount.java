@@ -128,7 +128,7 @@ final class LogAccount {
     // A page may show a backlog long before it is complete, because a large body takes time.
     read.firstPage()
         .filter(ReadPage::lackedOld)
-        .ifPresent(it -> state.backlogs().begin(peer, it.oldAt(), state.memory()));
+        .ifPresent(it -> state.backlogs().begin(peer, OptionalInstant.of(it.oldAt()), state.memory()));
   }
 
   void onComplete(ReadPage page, Instant now) {
@@ -136,14 +136,14 @@ final class LogAccount {
     reached = page.next();
     furthest.onComplete(peer, page, memory);
     if (page.lackedSome() && page.details().filter(it -> !it.isLast()).isPresent()) {
-      state.backlogs().onBehind(peer, cursorAsOf(), page.oldAt(), memory);
+      state.backlogs().onBehind(peer, cursorAsOf(), OptionalInstant.of(page.oldAt()), memory);
     }
-    state.backlogs().onPage(peer, page.oldAt(), page.records(), page.lackedOld(), memory);
+    state.backlogs().onPage(peer, OptionalInstant.of(page.oldAt()), page.records(), page.lackedOld(), memory);
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     boolean isBeforeJoin = reached.position() <= joinPosition;
     if (isBeforeJoin && !page.missing().isEmpty()) {
-      skip(new SkippedRange(peer, reached, page.oldAtInStore()), now);
+      skip(new SkippedRange(peer, reached, page.oldAt()), now);
     }
     if (!isBeforeJoin && !page.missing().isEmpty()) {
       openShortfall(now).addMissing(page.missing(), reached, page.arrivedAt());
@@ -168,7 +168,7 @@ final class LogAccount {
   }
 
   private void noteDetails(ReadPage page, PageDetails details, Instant now) {
-    state.hubs().onPage(peer, details, cursor(), page.arrivedAt());
+    state.hubs().onPage(peer, details, page.arrivedAt());
     details.firstContact().ifPresent(first -> onFirstContact(first, page, now));
     for (PageDetails.Omission omission : details.omitted()) {
       Instant newest = page.arrivedAt().minus(omission.age());

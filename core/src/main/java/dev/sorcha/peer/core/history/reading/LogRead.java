@@ -137,7 +137,7 @@ final class LogRead {
     progressAt = pages.isEmpty() ? now : progressAt;
     out.send(
         peer,
-        new Frame.History.Ask(next.position(), Optional.of(query.of(next.run(), askedPages))));
+        new Frame.History.Ask(next.position(), query.of(next.run(), askedPages)));
   }
 
   /** Whether this is the page that the read waits for. */
@@ -145,14 +145,15 @@ final class LogRead {
     return askedPages > 0 && page.after() == next.position();
   }
 
-  void onPage(Frame.History.Page page, long run, boolean isLast, Instant now, Effects out) {
-    Optional<PageDetails.FirstContact> first = page.details().flatMap(PageDetails::firstContact);
+  void onPage(Frame.History.Page page, Instant now, Effects out) {
+    boolean isLast = page.details().isLast();
+    Optional<PageDetails.FirstContact> first = page.details().firstContact();
     joinPosition = first.map(PageDetails.FirstContact::joinPosition).orElse(joinPosition);
     // A page gives no positions for what it cannot supply, so the part after the join is read
     // again.
     long after = first.map(PageDetails.FirstContact::start).orElse(page.after());
     boolean spansJoin = after < joinPosition && joinPosition < page.next();
-    next = new LogPosition(run, spansJoin ? joinPosition : page.next());
+    next = new LogPosition(page.details().run(), spansJoin ? joinPosition : page.next());
     isAtEnd = isLast && !spansJoin;
     askedPages = isLast || spansJoin ? 0 : askedPages - 1;
     if (askedPages == 0) {

@@ -326,7 +326,7 @@ public final class LogReader implements NeighbourLogs {
         || source(from).restartIfOutdated(now)) {
       return;
     }
-    page.details().ifPresent(it -> read.onPage(page, it.run(), it.isLast(), now, out));
+    read.onPage(page, now, out);
   }
 
   /** The store has looked up the transactions of the page that ends at a position. */

@@ -274,7 +274,7 @@ final class LogSource {
   Frame.History.Ask position(Instant now) {
     LogPosition reached = account.reached();
     return new Frame.History.Ask(
-        reached.position(), Optional.of(query(false, now).of(reached.run(), 1)));
+        reached.position(), query(false, now).of(reached.run(), 1));
   }
 
   private LogQuery query(boolean wantsCursors, Instant now) {

@@ -4,7 +4,6 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState.Unserved;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.LogPosition;
-import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.TxId;
@@ -65,6 +64,7 @@ public final class ReadPage {
   private final List<Entry> unserved = new ArrayList<>();
 
   private final Optional<Unserved> retried;
+  private final Instant oldAt;
   private boolean isChecked;
   private boolean lackedSome;
   private boolean lackedOld;
@@ -77,14 +77,15 @@ public final class ReadPage {
     this.after = page.after();
     this.next = next;
     this.arrivedAt = now;
-    this.details = page.details();
+    this.details = Optional.of(page.details());
     this.retried = Optional.empty();
+    this.oldAt = now.minus(page.details().oldAge());
     page.old().forEach(what -> entries.put(what.id(), new Entry(what, true)));
     page.recent().forEach(what -> entries.put(what.id(), new Entry(what, false)));
-    this.records = entries.size() + details.map(it -> it.pruned().size()).orElse(0);
+    this.records = entries.size() + page.details().pruned().size();
     entries.keySet().removeIf(isStored);
     counts.put(State.UNCHECKED, entries.size());
-    details.ifPresent(it -> missing.addAll(it.pruned()));
+    missing.addAll(page.details().pruned());
     missing.removeIf(isStored);
   }
 
@@ -95,6 +96,7 @@ public final class ReadPage {
     this.arrivedAt = now;
     this.details = Optional.empty();
     this.retried = Optional.of(earlier);
+    this.oldAt = earlier.firstSeen();
     earlier.bodies().forEach(what -> entries.put(what.id(), new Entry(what, true)));
     this.records = entries.size();
     counts.put(State.UNCHECKED, entries.size());
@@ -209,21 +211,15 @@ public final class ReadPage {
     return entry != null && entry.state == state;
   }
 
-  /** When the newest old transaction of the page reached the neighbour; none for 0.1.0. */
-  OptionalInstant oldAt() {
-    return new OptionalInstant(
-        details.map(it -> arrivedAt.minus(it.oldAge())).or(() -> retried.map(Unserved::firstSeen)));
-  }
-
-  /** The same as it is stored: what version 0.1.0 has not dated counts as older than all else. */
-  Instant oldAtInStore() {
-    return oldAt().orEpoch();
+  /** When the newest old transaction of the page reached the neighbour. */
+  Instant oldAt() {
+    return oldAt;
   }
 
   /** When an old transaction reached the neighbour at the latest; empty for any other. */
   Optional<Instant> firstSeen(TxId id) {
     Entry entry = entries.get(id);
-    return entry != null && entry.isOld ? Optional.of(oldAtInStore()) : Optional.empty();
+    return entry != null && entry.isOld ? Optional.of(oldAt) : Optional.empty();
   }
 
   void move(TxId id, State state) {
@@ -251,7 +247,7 @@ public final class ReadPage {
 
   /** When the unserved transactions reached the neighbour at the latest. */
   Instant unservedFirstSeen() {
-    return unserved.stream().allMatch(it -> it.isOld) ? oldAtInStore() : arrivedAt;
+    return unserved.stream().allMatch(it -> it.isOld) ? oldAt : arrivedAt;
   }
 
   Set<TxId> missing() {

@@ -52,20 +52,17 @@ public final class LogListing {
 
   /** Lists the page that a peer asks for. */
   public HistoryPage page(Frame.History.Ask ask) {
-    Duration lead = ask.query().map(it -> ageOf(it.sentAt())).orElse(Duration.ZERO);
+    Duration lead = ageOf(ask.query().sentAt());
     return new LogListing(log, now, ClockJumps.find(lead, log.starts())).list(ask);
   }
 
   private HistoryPage list(Frame.History.Ask ask) {
-    Optional<LogQuery> query = ask.query();
+    LogQuery query = ask.query();
     long last = log.last();
-    OptionalLong known =
-        query.isEmpty()
-            ? OptionalLong.of(ask.after())
-            : log.resolve(new LogPosition(query.get().run(), ask.after()));
-    Optional<Instant> limit = query.flatMap(LogQuery::maxAge).map(now::minus);
+    OptionalLong known = log.resolve(new LogPosition(query.run(), ask.after()));
+    Optional<Instant> limit = query.maxAge().map(now::minus);
     long forgotten = log.forgottenThrough();
-    Optional<Instant> startAt = query.flatMap(LogQuery::startAge).map(now::minus);
+    Optional<Instant> startAt = query.startAge().map(now::minus);
     long start =
         Math.max(forgotten, known.orElseGet(() -> startAt.map(this::lastBefore).orElse(0L)));
     Map<Optional<PeerId>, Instant> omitted = new LinkedHashMap<>();
@@ -74,8 +71,7 @@ public final class LogListing {
     }
 
     boolean isCursorRecent =
-        known.isPresent() && query.filter(LogQuery::isCursorRecent).isPresent();
-    boolean wantsHistory = query.map(LogQuery::wantsHistory).orElse(true);
+        known.isPresent() && query.isCursorRecent();
     List<HistoryPage.Entry> entries = new ArrayList<>();
     SequencedSet<TxId> late = new LinkedHashSet<>();
     OptionalInstant newestLate = OptionalInstant.NONE;
@@ -95,7 +91,7 @@ public final class LogListing {
       if ((source.isPresent() || !isCursorRecent)
           && limit.filter(firstSeen::isBefore).isPresent()) {
         omitted.merge(source, firstSeen, Times::later);
-      } else if (wantsHistory || !log.isWithheld(next)) {
+      } else if (query.wantsHistory() || !log.isWithheld(next)) {
         entries.add(entry);
         bytes += size;
         if (source.isPresent()) {
@@ -111,17 +107,15 @@ public final class LogListing {
     List<PageDetails.Omission> omissions = new ArrayList<>();
     omitted.forEach((source, at) -> omissions.add(new PageDetails.Omission(ageOf(at), source, 0)));
     // Positions jump at a crash or a restore, and the cursor of a reader must pass the jump.
-    next = remaining == 0 && query.isPresent() ? Math.max(next, last) : next;
+    next = remaining == 0 ? Math.max(next, last) : next;
     Optional<PageDetails.FirstContact> firstContact =
-        known.isPresent() ? Optional.empty() : query.map(it -> firstContact(it, start));
-    // A reader of version 0.1.0 takes a lower end of an empty page for a replaced log.
-    long end = query.isEmpty() && next == ask.after() ? last : next + remaining;
+        known.isPresent() ? Optional.empty() : Optional.of(firstContact(query, start));
     return new HistoryPage(
         ask.after(),
         start,
         entries,
         next,
-        end,
+        next + remaining,
         new HistoryPage.Late(late, Ages.of(newestLate, now)),
         new PageDetails(
             log.run(),

@@ -79,7 +79,7 @@ public final class LogServer {
 
     boolean isListing;
 
-    /** The run of this node as the peer was told it; 0 before the first page with details. */
+    /** The run of this node as the peer was told it; 0 before the first page. */
     long run;
 
     /** The IDs whose bodies are not read yet, by page. */
@@ -117,7 +117,7 @@ public final class LogServer {
 
   /** A peer asks for pages. The request replaces an earlier one. */
   public void onAsk(PeerId from, Frame.History.Ask ask, Effects out) {
-    if (!local.offers() || (ask.query().isEmpty() && !config.serves())) {
+    if (!local.offers()) {
       out.send(from, new Frame.History.Refused());
       return;
     }
@@ -160,9 +160,8 @@ public final class LogServer {
       Instant now,
       Effects out) {
     Frame.History.Page page = toFrame(to, reader, ask, listed, now);
-    if (ask.query().isPresent()) {
-      LogQuery query = ask.query().get();
-      PageDetails details = page.details().orElseThrow();
+    LogQuery query = ask.query();
+      PageDetails details = page.details();
       reader.run = details.run();
       state.losses().onServed(page.next());
       if (query.run() != 0
@@ -183,8 +182,7 @@ public final class LogServer {
         reader.asked =
             Optional.of(
                 new Frame.History.Ask(
-                    page.next(), Optional.of(query.of(details.run(), query.pages() - 1))));
-      }
+                    page.next(), query.of(details.run(), query.pages() - 1)));
     }
     out.send(to, page);
   }
@@ -202,7 +200,7 @@ public final class LogServer {
 
   private Frame.History.Page toFrame(
       PeerId to, Reader reader, Frame.History.Ask ask, HistoryPage page, Instant now) {
-    long round = ask.query().map(LogQuery::agreedRound).orElse(0L);
+    long round = ask.query().agreedRound();
     List<Announcement> old = new ArrayList<>();
     List<Announcement> recent = new ArrayList<>();
     List<TxId> pruned = new ArrayList<>();
@@ -237,8 +235,7 @@ public final class LogServer {
     Duration oldAge =
         areAllLate && !page.late().ids().isEmpty() ? page.late().age() : read.oldAge();
     OptionalInstant joinedAt =
-        new OptionalInstant(
-            ask.query().map(it -> Times.earlier(now, it.sentAt()).minus(it.joinedAge())));
+        OptionalInstant.of(Times.earlier(now, ask.query().sentAt()).minus(ask.query().joinedAge()));
     Duration complete = Ages.of(state.times().completeSince(), now);
     PageDetails details =
         new PageDetails(
@@ -253,7 +250,7 @@ public final class LogServer {
                     new PageDetails.FirstContact(
                         it.start(), it.joinPosition(), Times.shorter(it.completeAge(), complete))));
     return new Frame.History.Page(
-        page.after(), old, recent, next, page.end(), ask.query().map(_ -> details));
+        page.after(), old, recent, next, page.end(), details);
   }
 
   private PageDetails.Omission withSourcePosition(PageDetails.Omission omission) {

@@ -732,7 +732,7 @@ final class LogReaderTest {
     }
     pageOfLongLog(OTHER, 3, BODY);
 
-    assertThat(lastAskTo(OTHER).query().orElseThrow().isCursorRecent()).isFalse();
+    assertThat(lastAskTo(OTHER).query().isCursorRecent()).isFalse();
   }
 
   @Test
@@ -747,7 +747,7 @@ final class LogReaderTest {
       endBatch();
     }
 
-    assertThat(lastAskTo(OTHER).query().orElseThrow().isCursorRecent()).isTrue();
+    assertThat(lastAskTo(OTHER).query().isCursorRecent()).isTrue();
   }
 
   @Test
@@ -761,7 +761,7 @@ final class LogReaderTest {
       pageOfLongLog(OTHER, i, known);
     }
 
-    assertThat(lastAskTo(OTHER).query().orElseThrow().isCursorRecent()).isTrue();
+    assertThat(lastAskTo(OTHER).query().isCursorRecent()).isTrue();
   }
 
   @Test
@@ -815,7 +815,7 @@ final class LogReaderTest {
       endBatch();
     }
 
-    assertThat(lastAskTo(OTHER).query().orElseThrow().maxAge())
+    assertThat(lastAskTo(OTHER).query().maxAge())
         .contains(Duration.ofDays(wasUpToDate ? 3 : 1));
   }
 
@@ -833,7 +833,7 @@ final class LogReaderTest {
     reader.onPeerDown(HUB, now, out);
     link(HUB);
 
-    assertThat(lastAskTo(HUB).query().orElseThrow().isCursorRecent()).isEqualTo(staysRecent);
+    assertThat(lastAskTo(HUB).query().isCursorRecent()).isEqualTo(staysRecent);
   }
 
   /** A crash has made the positions of that log jump to 700. */
@@ -860,7 +860,7 @@ final class LogReaderTest {
 
     link(OTHER);
 
-    assertThat(lastAskTo(OTHER).query().orElseThrow().maxAge()).contains(Duration.ofDays(3));
+    assertThat(lastAskTo(OTHER).query().maxAge()).contains(Duration.ofDays(3));
   }
 
   /** A neighbour may have stored a transaction much later than this node, as after a restore. */
@@ -1003,7 +1003,7 @@ final class LogReaderTest {
       long next,
       long end,
       PageDetails details) {
-    var page = new Frame.History.Page(after, old, recent, next, end, Optional.of(details));
+    var page = new Frame.History.Page(after, old, recent, next, end, details);
     reader.onPage(from, page, now, out);
   }
 

@@ -8,7 +8,9 @@ import dev.sorcha.peer.core.Samples;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogMemory;
+import dev.sorcha.peer.core.boundary.LogQuery;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -21,10 +23,12 @@ final class LogListingTest {
     var bodies = IntStream.range(0, 10).mapToObj(i -> Samples.tx("body " + i)).toList();
     var restart = new LogView.Start(4, Duration.ofHours(10));
     var log = new ListedLog(bodies, START, Set.of(), List.of(restart));
-    var listing = new LogListing(log, START.plus(Duration.ofHours(24)));
+    Instant now = START.plus(Duration.ofHours(24));
+    var listing = new LogListing(log, now);
+    LogQuery query = Samples.query(log.run(), Duration.ZERO).withSentAt(now);
 
-    HistoryPage before = listing.page(new Frame.History.Ask(0));
-    HistoryPage after = listing.page(new Frame.History.Ask(before.next()));
+    HistoryPage before = listing.page(new Frame.History.Ask(0, query));
+    HistoryPage after = listing.page(new Frame.History.Ask(before.next(), query));
 
     assertThat(before.details().oldAge()).hasHours(24);
     assertThat(before.entries()).hasSize(4);

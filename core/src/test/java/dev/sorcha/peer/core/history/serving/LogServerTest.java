@@ -154,7 +154,7 @@ final class LogServerTest {
     var late = new HistoryPage.Late(new LinkedHashSet<>(ids), age);
     var changed =
         new HistoryPage(0, 0, page.entries(), page.next(), page.end(), late, page.details());
-    return send(MEMBER, changed).details().orElseThrow().oldAge();
+    return send(MEMBER, changed).details().oldAge();
   }
 
   private static Frame.History.Ask ask() {
@@ -162,7 +162,7 @@ final class LogServerTest {
   }
 
   private static Frame.History.Ask askAfter(long run, long position) {
-    return new Frame.History.Ask(position, Optional.of(Samples.query(run, Duration.ZERO)));
+    return new Frame.History.Ask(position, Samples.query(run, Duration.ZERO));
   }
 
   private void readPage(PeerId reader) {

@@ -3,7 +3,6 @@ package dev.sorcha.peer.node.lifetime;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.core.boundary.PageDetails;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +64,8 @@ final class CursorCheck {
       return;
     }
     if (frame instanceof Frame.History.Page page) {
-      page.details().ifPresent(details -> runs.put(from.running(), details.run()));
-      if (page.details().flatMap(PageDetails::firstContact).isPresent()) {
+      runs.put(from.running(), page.details().run());
+      if (page.details().firstContact().isPresent()) {
         begunAt.put(List.of(to, from), page.next());
       }
     } else if (frame instanceof Frame.History.Ack(var cursor)

@@ -79,7 +79,7 @@ final class LeafChecks {
 
   void onSent(NodeRun from, NodeRun to, Frame frame) {
     if (to.node.isLeaf && frame instanceof Frame.History.Page page) {
-      page.details().ifPresent(details -> runs.put(from, details.run()));
+      runs.put(from, page.details().run());
     } else if (from.node.isLeaf
         && frame instanceof Frame.History.Ack(var cursor)
         && Objects.equals(runs.get(to), cursor.run())) {

@@ -165,7 +165,7 @@ final class Leaves {
       case Frame.History.Page page ->
           Stream.concat(
               Stream.concat(page.old().stream(), page.recent().stream()).map(Announcement::id),
-              page.details().stream().flatMap(it -> it.pruned().stream()));
+              page.details().pruned().stream());
       case Frame.History.Bodies(var bodies) -> bodies.stream().map(Transaction::id);
       case Frame.History.Hints hints -> hints.all().stream().map(Announcement::id);
       case Frame.Announce announce -> announce.entries().stream().map(Announcement::id);

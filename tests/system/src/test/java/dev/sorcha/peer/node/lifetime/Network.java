@@ -474,7 +474,7 @@ final class Network {
         return;
       }
       if (intended instanceof Frame.History.Ask ask) {
-        end.isRoundAgreed = ask.query().filter(it -> it.agreedRound() != 0).isPresent();
+        end.isRoundAgreed = ask.query().agreedRound() != 0;
       }
       End other = ends.get(end.other);
       Frame frame =

@@ -74,8 +74,8 @@ enum PlantedBug {
   Frame change(Frame frame, boolean isRoundAgreed) {
     return switch (frame) {
       case Frame.History.Ask(var after, var query) ->
-          new Frame.History.Ask(after, query.map(this::change));
-      case Frame.History.Page page when page.details().isPresent() -> change(page, isRoundAgreed);
+          new Frame.History.Ask(after, change(query));
+      case Frame.History.Page page -> change(page, isRoundAgreed);
       case Frame.History.Ack(var cursor) when this == CURSOR_RUNS_AHEAD ->
           new Frame.History.Ack(new LogPosition(cursor.run(), cursor.position() + 1_000));
 
@@ -112,7 +112,7 @@ enum PlantedBug {
   }
 
   private Frame change(Frame.History.Page page, boolean isRoundAgreed) {
-    PageDetails details = page.details().orElseThrow();
+    PageDetails details = page.details();
     UnaryOperator<List<Announcement>> listed =
         entries ->
             this == STORED_IS_LISTED_AS_PRUNED
@@ -125,8 +125,7 @@ enum PlantedBug {
         listed.apply(page.recent()),
         page.next(),
         page.end(),
-        Optional.of(
-            new PageDetails(
+        new PageDetails(
                 details.run(),
                 details.isLast(),
                 pruned(page, details),
@@ -136,7 +135,7 @@ enum PlantedBug {
                     : details.omitted(),
                 this == LOSSES_ARE_NOT_PASSED_ON ? List.of() : details.losses(),
                 details.firstContact(),
-                details.scope())));
+                details.scope()));
   }
 
   private List<TxId> pruned(Frame.History.Page page, PageDetails details) {

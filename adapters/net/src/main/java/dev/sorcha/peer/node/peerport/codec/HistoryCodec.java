@@ -18,7 +18,6 @@ import dev.sorcha.peer.wire.link.LinkFrame;
 import dev.sorcha.peer.wire.link.SlowLeaf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Converts the frames of catching up to and from wire messages. */
 final class HistoryCodec {
@@ -39,8 +38,8 @@ final class HistoryCodec {
                 .setRecentHashes(hashes(recent))
                 .addAllRecentSizes(sizes(recent))
                 .setNext(next)
-                .setEnd(end);
-        details.map(LogCodec::encode).ifPresent(page::setDetails);
+                .setEnd(end)
+                .setDetails(LogCodec.encode(details));
         out.setHistoryPage(page);
       }
       case History.Unavailable(var missing, var deferred) ->
@@ -74,9 +73,7 @@ final class HistoryCodec {
   }
 
   static AskHistory encode(History.Ask frame) {
-    AskHistory.Builder ask = AskHistory.newBuilder().setAfter(frame.after());
-    frame.query().map(LogCodec::encode).ifPresent(ask::setQuery);
-    return ask.build();
+    return AskHistory.newBuilder().setAfter(frame.after()).setQuery(LogCodec.encode(frame.query())).build();
   }
 
   static ByteString hashes(List<Announcement> entries) {
@@ -127,12 +124,16 @@ final class HistoryCodec {
   }
 
   static History.Ask decode(AskHistory ask) throws MalformedMessageException {
-    return new History.Ask(
-        sequence("after", ask.getAfter()),
-        ask.hasQuery() ? Optional.of(LogCodec.decode(ask.getQuery())) : Optional.empty());
+    if (!ask.hasQuery()) {
+      throw new MalformedMessageException("query: missing");
+    }
+    return new History.Ask(sequence("after", ask.getAfter()), LogCodec.decode(ask.getQuery()));
   }
 
   private static History page(HistoryPage message) throws MalformedMessageException {
+    if (!message.hasDetails()) {
+      throw new MalformedMessageException("details: missing");
+    }
     List<Announcement> old = LinkCodec.entries(message.getOldHashes(), message.getOldSizesList());
     List<Announcement> recent =
         LinkCodec.entries(message.getRecentHashes(), message.getRecentSizesList());
@@ -150,11 +151,7 @@ final class HistoryCodec {
         recent,
         sequence("next", message.getNext()),
         sequence("end", message.getEnd()),
-        message.hasDetails()
-            ? Optional.of(
-                LogCodec.decode(
-                    message.getDetails(), Frame.MAX_ANNOUNCED - old.size() - recent.size()))
-            : Optional.empty());
+        LogCodec.decode(message.getDetails(), Frame.MAX_ANNOUNCED - old.size() - recent.size()));
   }
 
   static long sequence(String field, long value) throws MalformedMessageException {

@@ -179,25 +179,18 @@ public final class MembershipClient {
   }
 
   /**
-   * Asks which node is the authority. An earlier version answers that it knows nothing.
+   * Asks which node is the authority.
    *
    * @throws IOException if no address answers
    */
   public AuthorityLocation locate() throws IOException, MembershipHandler.RefusedException {
     return ask(stub -> {
-      try {
-        var answer = stub.locate(LocateRequest.getDefaultInstance());
+      var answer = stub.locate(LocateRequest.getDefaultInstance());
         return new AuthorityLocation(
             answer.getStatementsList(),
             answer.getRemovalsList(),
             address(answer.getAddress()),
             answer.getRenews());
-      } catch (StatusRuntimeException failed) {
-        if (failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-          return new AuthorityLocation(List.of(), List.of(), Optional.empty(), false);
-        }
-        throw failed;
-      }
     });
   }
 

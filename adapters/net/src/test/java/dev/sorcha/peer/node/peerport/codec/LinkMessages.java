@@ -60,9 +60,7 @@ public final class LinkMessages implements FuzzTarget {
     frames.add(new Frame.Large.AskPieces(id, List.of(0, 3)));
     frames.add(new Frame.Large.Piece(id, 0, Chunk.of(body.bytes())));
     frames.add(new Frame.Large.Lacks(id));
-    frames.add(new Frame.History.Ask(7));
     List<Announcement> offered = List.of(new Announcement(id, 3));
-    frames.add(new Frame.History.Page(7, offered, offered, 9, 20));
     frames.add(new Frame.History.Get(7, List.of(id)));
     frames.add(new Frame.History.Bodies(List.of(body)));
     frames.add(new Frame.History.Refused());
@@ -71,8 +69,7 @@ public final class LinkMessages implements FuzzTarget {
     frames.add(
         new Frame.History.Ask(
             7,
-            Optional.of(
-                new LogQuery(
+            new LogQuery(
                     1,
                     2,
                     3,
@@ -87,7 +84,7 @@ public final class LinkMessages implements FuzzTarget {
                         new LeafQuery(
                             9,
                             List.of(new LeafQuery.Mark("all.*", new LogPosition(1, 2), true)),
-                            Optional.of(age)))))));
+                            Optional.of(age))))));
     PageDetails details =
         new PageDetails(
             1,
@@ -98,7 +95,7 @@ public final class LinkMessages implements FuzzTarget {
             List.of(new Loss(1, source, new LogPosition(7, 2), 3, 4)),
             Optional.of(new PageDetails.FirstContact(4, 5, age)),
             Optional.of(LeafScope.changedTo(List.of("all.*")).with(new LeafScope.Doubt(1, age))));
-    frames.add(new Frame.History.Page(7, offered, offered, 9, 20, Optional.of(details)));
+    frames.add(new Frame.History.Page(7, offered, offered, 9, 20, details));
     frames.add(new Frame.History.Unavailable(List.of(id), List.of(id)));
     frames.add(new Frame.History.Ack(new LogPosition(1, 2)));
     frames.add(new Frame.History.More());

@@ -17,7 +17,9 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -83,10 +85,12 @@ final class LogPagesTest implements LogPages.Identity {
   }
 
   private HistoryPage firstPage(OpenStore open) throws Exception {
+    Optional<Duration> none = Optional.empty();
+    var query = new LogQuery(run(), 1, 0, true, false, none, none, false, Duration.ZERO, Instant.now(), Optional.empty());
     CompletableFuture<Input> listed = new CompletableFuture<>();
     open.store
         .pages()
-        .list(new Effect.ListLog(ALICE, new Frame.History.Ask(0)), this, listed::complete);
+        .list(new Effect.ListLog(ALICE, new Frame.History.Ask(0, query)), this, listed::complete);
     return ((Input.LogListed) listed.get(SOON.toSeconds(), TimeUnit.SECONDS)).page().orElseThrow();
   }
 

@@ -90,7 +90,7 @@ public final class HintListing {
               new HintRows.Range(all, receiver, request.after(), request.firstPending(), 0),
               mayBePending));
     }
-    LogQuery query = request.read().get().query().orElseThrow();
+    LogQuery query = request.read().get().query();
     long oldest =
         logCursor.isEmpty()
             ? timeOf(query.startAge())
@@ -112,7 +112,7 @@ public final class HintListing {
       return new HintPage(List.of(), request.after(), true);
     }
     Frame.History.Ask read = request.read().orElseThrow();
-    LogQuery query = read.query().orElseThrow();
+    LogQuery query = read.query();
     LeafInterest interest =
         pages.interestOf(new Effect.ListForLeaf(request.peer(), read.after(), query), patterns);
     OptionalLong cursor = pages.resolve(new LogPosition(query.run(), read.after()));

@@ -102,8 +102,6 @@ final class LeafListing {
       oldest = 0;
     }
     long joinPosition = before(patterns, joinedAt, index.last());
-    // A leaf of version 0.3.0 takes a start after its join for a gap.
-    start = query.leaf().isPresent() ? start : Math.min(start, joinPosition);
     var contact =
         new PageDetails.FirstContact(start, joinPosition, Duration.ofMillis(Math.max(0, now)));
     return list(request, interest, start, oldest, Optional.of(contact));
