@@ -75,6 +75,11 @@ public sealed interface Claim {
           Optional.empty());
     }
 
+    /** Whether it was made from a certificate, which does not name the inviter. */
+    public boolean isAdopted() {
+      return invitedBy.isEmpty() && invitation.isEmpty();
+    }
+
     @Override
     public String subject() {
       return (leaf.isPresent() ? "leaf-admission/" : "admission/") + key + "/" + member;

@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.node.history.upgrade.EarlierHistory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -151,8 +152,7 @@ final class CatchUpJson {
         optionalTime(json, "joinedAt"),
         optionalTime(json, "completeSince"),
         optionalTime(json, "completeUntil"),
-        // In a large network, version 0.2.0 kept cursors only for its neighbours.
-        optionalTime(json, json.has("untrackedUntil") ? "untrackedUntil" : "completeUntil"),
+        optionalTime(json, EarlierHistory.untrackedUntilIn(json)),
         optionalTime(json, "rolledBackAt"),
         idHolds(json.path("idHolds")),
         json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList(),
@@ -218,19 +218,6 @@ final class CatchUpJson {
         optionalTime(row, "since"),
         optionalTime(row, "keptSince"),
         number(row, "overtakers"));
-  }
-
-  /** Reads the positions in the logs of archive nodes that version 0.1.0 kept. */
-  static Map<PeerId, CatchUpState.Cursor> earlierCursors(JsonNode json) {
-    Map<PeerId, CatchUpState.Cursor> cursors = new LinkedHashMap<>();
-    eachPeer(
-        json,
-        (peer, position) ->
-            cursors.put(
-                peer,
-                new CatchUpState.Cursor(
-                    new LogPosition(0, position.asLong(0)), 0, 0, 0, OptionalInstant.NONE, true)));
-    return cursors;
   }
 
   private static Map<PeerId, CatchUpState.Cursor> cursors(JsonNode rows) {

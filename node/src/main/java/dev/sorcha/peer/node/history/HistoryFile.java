@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.history.serving.LogView;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.config.RetentionSettings;
+import dev.sorcha.peer.node.history.upgrade.EarlierHistory;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.disk.DiskFiles;
@@ -54,7 +55,7 @@ public final class HistoryFile implements LogPages.Identity {
   private final boolean wantsHistory;
   private volatile Runs runs = Runs.NONE;
 
-  /** Empty before the first start of version 0.2.0. */
+  /** Empty until it is loaded, if the file has none. */
   private Optional<CatchUpState> catchUp = Optional.empty();
 
   private Map<PeerId, CatchUpState.Cursor> earlierCursors = Map.of();
@@ -110,7 +111,7 @@ public final class HistoryFile implements LogPages.Identity {
           || (read.wantsHistory && !root.path("history").asBoolean(true))) {
         read.catchUp = read.catchUp.map(it -> isLost ? it.withoutCursors() : it.readingAgain());
       } else {
-        read.earlierCursors = CatchUpJson.earlierCursors(root.path("cursors"));
+        read.earlierCursors = EarlierHistory.cursors(root);
       }
       if (isLost) {
         return read;
@@ -349,7 +350,7 @@ public final class HistoryFile implements LogPages.Identity {
     store.displacedIds().keepSince(state.idHolds().keepsSince());
   }
 
-  /** A node of version 0.1.0, or one that has lost this file, is as old as its oldest record. */
+  /** A node without a saved state is as old as its oldest record. */
   private CatchUpState firstState(TransactionStore store, Instant now) throws StoreException {
     Instant oldest = receivedAfter(store, 0).filter(now::isAfter).orElse(now);
     Instant newest =

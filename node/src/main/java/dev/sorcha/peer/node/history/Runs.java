@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.history.serving.ClockJumps;
 import dev.sorcha.peer.core.history.serving.LogView;
 import dev.sorcha.peer.core.model.Times;
+import dev.sorcha.peer.node.history.upgrade.EarlierHistory;
 import dev.sorcha.peer.node.topics.leaves.SlowPeriods;
 import java.time.Duration;
 import java.time.Instant;
@@ -175,8 +176,7 @@ record Runs(List<Run> all) {
    */
   OptionalLong resolve(LogPosition cursor) {
     if (cursor.run() == 0) {
-      // Version 0.1.0 kept a plain sequence of an archive node.
-      return cursor.position() == 0 ? OptionalLong.empty() : OptionalLong.of(cursor.position());
+      return EarlierHistory.resolve(cursor);
     }
     long position = cursor.position();
     boolean isSkipped = true;

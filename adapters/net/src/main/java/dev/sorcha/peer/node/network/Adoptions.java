@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.authority.Authority;
 import dev.sorcha.peer.node.network.authority.MemberIds;
+import dev.sorcha.peer.node.network.upgrade.Register;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -39,11 +40,6 @@ final class Adoptions {
     this.state = state;
   }
 
-  /** Whether an admission was made from a certificate, which does not name the inviter. */
-  static boolean isAdopted(Claim.Admission admission) {
-    return admission.invitedBy().isEmpty() && admission.invitation().isEmpty();
-  }
-
   /** An admission that lets the operator see and remove a founder that left no statements. */
   static Claim.Admission unseenFounder(PeerId key, Instant now) {
     return new Claim.Admission(key, key, UNSEEN_FOUNDER, false, now, "", "", Optional.empty(), now);
@@ -54,7 +50,7 @@ final class Adoptions {
     return state
         .roster()
         .admissionOf(key)
-        .filter(one -> !(isAdopted(one) && one.name().equals(UNSEEN_FOUNDER)));
+        .filter(one -> !(one.isAdopted() && one.name().equals(UNSEEN_FOUNDER)));
   }
 
   /** Whether the key of a certificate is or was a member's. */

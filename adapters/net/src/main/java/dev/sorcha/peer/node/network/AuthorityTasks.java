@@ -7,6 +7,7 @@ import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.members.StatementSet;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.node.network.upgrade.Register;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -192,7 +193,7 @@ final class AuthorityTasks {
     // Members call the key with the newest admission, and a partition can leave a member with two.
     signer.sign(
         state.roster().admissionOf(state.self()).stream()
-            .filter(one -> !Adoptions.isAdopted(one))
+            .filter(one -> !one.isAdopted())
             .toList());
     state.followAuthority();
   }

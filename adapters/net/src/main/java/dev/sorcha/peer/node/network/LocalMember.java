@@ -8,6 +8,7 @@ import dev.sorcha.peer.node.facts.AuthorityLocation;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.authority.StatementStore;
+import dev.sorcha.peer.node.network.upgrade.Register;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.network;
 
 import dev.sorcha.peer.core.members.Roster;
+import dev.sorcha.peer.node.network.upgrade.Register;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

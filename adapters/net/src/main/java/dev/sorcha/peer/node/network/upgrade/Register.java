@@ -1,4 +1,4 @@
-package dev.sorcha.peer.node.network;
+package dev.sorcha.peer.node.network.upgrade;
 
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Removal;
@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
  * invitations. It is only read. Migrating means signing what the statements lack, so an interrupted
  * migration continues at the next start, and a downgrade finds the file as it was.
  */
-final class Register {
+public final class Register {
 
   /** Used and expired invitations are worth migrating for a month. */
   private static final Duration INVITATIONS_KEPT = Duration.ofDays(30);
@@ -106,7 +106,7 @@ final class Register {
   }
 
   /** Follows a chain of key changes back to its start. */
-  static PeerId firstKey(PeerId key, Map<PeerId, PeerId> previous) {
+  public static PeerId firstKey(PeerId key, Map<PeerId, PeerId> previous) {
     Set<PeerId> visited = new HashSet<>();
     PeerId first = key;
     while (visited.add(first)) {
@@ -116,7 +116,7 @@ final class Register {
   }
 
   /** Reads the file, if there is one. */
-  static Optional<Register> read(Path file) throws IOException {
+  public static Optional<Register> read(Path file) throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
@@ -134,13 +134,13 @@ final class Register {
   }
 
   /** The admissions and invitations that a roster lacks. Admissions come first. */
-  List<Claim> missingClaims(Roster roster, Instant now) {
+  public List<Claim> missingClaims(Roster roster, Instant now) {
     List<Claim> missing = new ArrayList<>();
     admissions.stream()
         .filter(one ->
             roster
                 .admissionOf(one.key())
-                .filter(known -> !Adoptions.isAdopted(known) || Adoptions.isAdopted(one))
+                .filter(known -> !known.isAdopted() || one.isAdopted())
                 .isEmpty())
         .forEach(missing::add);
     invitations.stream()
@@ -151,7 +151,7 @@ final class Register {
   }
 
   /** The removals and key changes that a roster lacks, without signatures. */
-  List<Removal> missingRemovals(Roster roster) {
+  public List<Removal> missingRemovals(Roster roster) {
     return removals.stream()
         .filter(one ->
             (one.successor().isPresent()
