@@ -188,7 +188,6 @@ final class HttpTransport implements Transport {
     if (query.since().isPresent()) {
       route += "&since=" + Math.max(0, query.since().get().toEpochMilli());
     } else {
-      // Without it, an older node would create the subscriber at its newest item.
       route += "&after=" + (query.after() == Query.NEWEST ? "newest" : Math.max(0, query.after()));
     }
     if (query.terms().countsExcess() && !query.topics().isEmpty()) {

@@ -22,8 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Nodes with bootstrap addresses in other networks, over every transport. The networks exchange
- * neither addresses nor transactions. Nodes of the unnamed network send no header, like those of
- * commit 0fdb649.
+ * neither addresses nor transactions. Nodes of the unnamed network send no header.
  */
 @Tag("system")
 final class WrongBootstrapIT {

@@ -312,7 +312,7 @@ public final class FakeNode implements AutoCloseable {
 
   private synchronized String status() {
     return """
-    {"schema":"status/v1","id":"%s","name":"alder","version":"0.1.0","state":"online",\
+    {"schema":"status/v1","id":"%s","name":"alder","version":"0.5.0","state":"online",\
     "stateReason":"4 of 5 known peers reachable","roles":["full","bootstrap"],"peersKnown":5,\
     "peersReachable":4,%s,"outbox":1,"outboxCapacity":10000,"deadLetters":0,"pulling":0,\
     "seen":%d,"lastSequence":%d,"peerAddress":"127.0.0.1:5001","telemetry":"http://127.0.0.1:5003","startedAt":"%s"}\

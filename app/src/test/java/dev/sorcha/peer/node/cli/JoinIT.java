@@ -163,7 +163,7 @@ final class JoinIT {
     Files.delete(file);
     start(fromFile(file)).close();
 
-    // A member that joined with an older version has no record of its invitation.
+    // A member may have no record of its invitation.
     Files.delete(root.resolve("lab/network/seen-invitations"));
     start(invitation);
     assertThat(joinLine).startsWith("none the node keeps its membership");
@@ -221,7 +221,7 @@ final class JoinIT {
     start(old).close();
     assertThat(joinLine).startsWith("none this node was removed").contains("new one");
 
-    // A member that joined with an older version has no record of its invitation.
+    // A member may have no record of its invitation.
     Files.delete(root.resolve("lab/network/seen-invitations"));
     start(old).close();
     assertThat(joinLine).startsWith("none this node was removed");

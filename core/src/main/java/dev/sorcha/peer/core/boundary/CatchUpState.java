@@ -24,8 +24,8 @@ import java.util.Map;
  * @param completeSince the time of the newest transaction from before the first start that this
  *     node has passed over; none if there is no such transaction
  * @param completeUntil when the node last had everything that a neighbour had
- * @param untrackedUntil when the node was last up to date before it kept a cursor for every member,
- *     as under an earlier version; none if it always has
+ * @param untrackedUntil when the node was last up to date before it kept a cursor for every member;
+ *     none if it always has
  * @param rolledBackAt when a member last showed a cursor in a part of this node's log that a
  *     restore or rollback has undone; none if no member has
  * @param idHolds the reads for which the store keeps displaced IDs

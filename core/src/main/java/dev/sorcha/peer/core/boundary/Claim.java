@@ -15,8 +15,8 @@ import java.util.Optional;
  * <p>Facts that must never be undone have subjects of their own, so that no later statement can
  * supersede them: a withdrawal, a removal, and that a key belongs to a member.
  *
- * <p>Claims about leaves have subjects that earlier releases cannot interpret. Those would take an
- * unknown role for read-only, and certify the leaf to read everything.
+ * <p>Claims about leaves have subjects of their own, so that no node takes a leaf for a member
+ * that may read everything.
  */
 public sealed interface Claim {
 
@@ -135,7 +135,7 @@ public sealed interface Claim {
    * missed the change may sign again for a renewal.
    *
    * @param granted for each pattern to receive, in their order, when the leaf first had any of its
-   *     topics; empty in a change by version 0.3.0, and in those by 0.4.0 that follow one
+   *     topics; empty if the statement has no dates
    */
   record Rights(PeerId member, LeafRights rights, Optional<List<Instant>> granted)
       implements Claim {

@@ -4,7 +4,7 @@ package dev.sorcha.peer.core.boundary;
  * A place in the log of a node. A rollback of its data folder uses positions again, so a position
  * counts only together with the run of the process that named it.
  *
- * @param run a random number that the node draws at each start; 0 from version 0.1.0
+ * @param run a random number that the node draws at each start; 0 in a migrated cursor
  */
 public record LogPosition(long run, long position) {
 

@@ -20,7 +20,7 @@ import java.util.Optional;
  *     cursor. The limit then applies only to transactions that the server stored late
  * @param joinedAge the time since the reader's first start
  * @param sentAt the reader's clock, which shows the server that its own has jumped ahead
- * @param leaf present if the reader is a leaf of version 0.4.0 or later
+ * @param leaf present if the reader is a leaf
  */
 @RecordBuilder
 public record LogQuery(

@@ -81,7 +81,7 @@ public record NodeSummary(
    * @param outbox accepted transactions that are not in custody
    * @param behind transactions that the node knows of and has not fetched yet
    * @param historyRemaining positions of an archive's log that it has yet to read
-   * @param traffic empty from version 0.3.0 and earlier
+   * @param traffic empty if the node has not reported it
    */
   public record Figures(
       long outbox,

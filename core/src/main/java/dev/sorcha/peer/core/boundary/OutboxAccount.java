@@ -9,7 +9,7 @@ package dev.sorcha.peer.core.boundary;
  */
 public record OutboxAccount(long number) implements Comparable<OutboxAccount> {
 
-  /** For submissions without the name of an application, and those stored before 0.4.0. */
+  /** For submissions without the name of an application, and migrated ones. */
   public static final OutboxAccount NONE = new OutboxAccount(0);
 
   /** The 64-bit FNV prime. Operators choose the names, so the hash need not resist attacks. */

@@ -30,7 +30,7 @@ public sealed interface Response {
    * @param alreadyKnown whether the transaction is here, according to the exact seen set
    * @param willRequest whether a request for the body is in flight or queued
    * @param durable whether intact bytes are on disk and flushed; empty if the peer does not say, as
-   *     the original services and earlier releases do not
+   *     the original services do not
    */
   record Ack(
       Request.Notify request, boolean alreadyKnown, boolean willRequest, Optional<Boolean> durable)

@@ -70,7 +70,7 @@ public record MemberHealth(
         if (summary.isEmpty() && sharing) {
           problems.add(
               MemberProblemCode.NO_SUMMARY.problem(
-                  "it runs an earlier release, has ShareSummary off, or has no stream"));
+                  "it has ShareSummary off, or has no stream"));
         }
       }
       case SILENT -> problems.add(MemberProblemCode.SILENT.problem("no sign of life" + since));

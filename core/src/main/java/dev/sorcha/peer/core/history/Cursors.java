@@ -137,7 +137,7 @@ public final class Cursors {
         .orElse(OptionalInstant.NONE);
   }
 
-  /** Until when this node could keep no cursor in a log, because either ran an earlier version. */
+  /** Until when this node kept no cursor in a log, by its migrated state. */
   public OptionalInstant untrackedUntil(PeerId log) {
     return known(log)
         .filter(it -> it.position().equals(LogPosition.NONE))

@@ -94,7 +94,7 @@ public final class Ladder {
 
   private List<DialStep> attemptsFrom(Protocol first) {
     if (usesOnlyLinks) {
-      // Both are always tried, because a hub of an earlier release cannot upgrade.
+      // Both are always tried, because a hub or a proxy may allow only one.
       return first == Protocol.REST
           ? List.of(DialStep.UPGRADE, DialStep.STREAM)
           : List.of(DialStep.STREAM, DialStep.UPGRADE);

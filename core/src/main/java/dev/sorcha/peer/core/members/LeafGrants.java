@@ -74,7 +74,7 @@ public record LeafGrants(
                         && TopicPatterns.overlap(it.pattern(), pattern))
                 .map(Claim.WithdrawnRight::granted))
         .min(Comparator.naturalOrder())
-        // Version 0.3.0 signs no withdrawals, so only the admission shows what it took away.
+        // A stored change may lack withdrawals. Only the admission then shows what it took away.
         .or(() -> Optional.of(joined).filter(_ -> wasAdmittedTo(pattern)));
   }
 

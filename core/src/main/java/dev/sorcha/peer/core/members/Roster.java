@@ -341,7 +341,7 @@ public final class Roster {
     return Optional.ofNullable(invitations.get(secretHash));
   }
 
-  /** The member that acts as the authority; empty while the founder runs an earlier release. */
+  /** The member that acts as the authority; empty until the founder has signed that. */
   public Optional<Claim.Authority> authority() {
     return authority;
   }

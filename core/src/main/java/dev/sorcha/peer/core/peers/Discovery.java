@@ -191,8 +191,8 @@ final class Discovery {
 
   /**
    * Whether a leaf knows no hub to fail over to, although the member list has one. News may never
-   * name it: a hub ignores a request that precedes the leaf's admission, and one of version 0.3.0
-   * does not report every return. Further hubs cause no requests, because they may be undialable.
+   * name it: a hub ignores a request that precedes the leaf's admission. Further hubs cause no
+   * requests, because they may be undialable.
    */
   private boolean lacksSpareHub(List<PeerId> hubs) {
     return config.isLeaf()

@@ -37,7 +37,7 @@ final class Partners {
     /** Whether it has been sent this node's summary on this link. */
     boolean greeted;
 
-    /** Whether it has sent a frame about summaries. Earlier releases never do. */
+    /** Whether it has sent a frame about summaries. A node with ShareSummary off never does. */
     boolean takesPart;
 
     /** Whether it asks rarely and wants to be spared questions. */

@@ -157,7 +157,7 @@ public final class HubChoice {
     if (hasRoom) {
       return List.of(new Adopt(probed));
     }
-    // An earlier release reports nothing, and may be just as cut off.
+    // A hub that has reported nothing may be just as cut off.
     boolean isBetter =
         report.map(Rank::of).orElse(Rank.CUT_OFF).compareTo(Rank.of(worstCondition)) < 0;
     PeerId left = isBetter ? worst().orElseThrow().getKey() : probed;

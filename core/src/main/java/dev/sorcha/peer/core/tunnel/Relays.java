@@ -63,7 +63,7 @@ public final class Relays {
   private final PeerId self;
   private final LinkedHashMap<PeerId, Neighbour> neighbours = new LinkedHashMap<>();
 
-  /** The last list of each neighbour. Nodes of 0.1.0 send none, and know no tunnels. */
+  /** The last list of each neighbour. */
   private final LinkedHashMap<PeerId, List<PeerId>> lists = new LinkedHashMap<>();
 
   private final LinkedHashMap<PeerId, Told> told = new LinkedHashMap<>();

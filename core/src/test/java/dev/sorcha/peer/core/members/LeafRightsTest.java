@@ -145,7 +145,7 @@ final class LeafRightsTest {
     assertThat(grants.addedAt("news")).contains(LATER);
   }
 
-  /** Version 0.4.0 signs withdrawals, but no dates once a change lacks them. */
+  /** Stored changes may have withdrawals, but no dates. */
   @Test
   void topicThatWasWithdrawnBesideAChangeWithoutDatesKeepsItsDate() {
     Statement undated = statement(2, new Claim.Rights(SHOP, FIRST));

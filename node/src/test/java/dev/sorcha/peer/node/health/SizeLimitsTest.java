@@ -66,7 +66,7 @@ final class SizeLimitsTest {
   void limitBehindAHubCountsUntilItIsRaisedAndIsNotPassedOn() {
     var _ = start().update(Map.of(HUB, 10 << 20), Map.of(HUB, 8_000));
 
-    // An earlier release drops the limit from the summaries that it passes on.
+    // A summary may lack the limit.
     assertThat(start().update(Map.of(), Map.of(HUB, 0)))
         .isEqualTo(new SizeLimits.Lowest(SizeLimits.HIGH, 8_000));
     assertThat(start().update(Map.of(), Map.of(HUB, 90_000)).anywhere()).isEqualTo(90_000);

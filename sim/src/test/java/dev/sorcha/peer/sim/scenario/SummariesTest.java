@@ -129,7 +129,7 @@ final class SummariesTest {
     assertThat(world.seenFrom(5).headline()).isEqualTo("All 6 members are online");
   }
 
-  /** Such a node ignores the frames, as earlier releases do. */
+  /** Such a node ignores the frames. */
   @Test
   void nodeThatDoesNotShareIsOnlineWithoutASummaryAndLearnsNothing() {
     World world = new World(6);
@@ -211,7 +211,7 @@ final class SummariesTest {
     private NodeSummary summary(int index) {
       return new NodeSummary(
           "warehouse-frankfurt-" + index,
-          "0.1.0-SNAPSHOT",
+          "0.5.0-SNAPSHOT",
           false,
           false,
           Instant.parse("2030-01-01T00:00:00Z"),

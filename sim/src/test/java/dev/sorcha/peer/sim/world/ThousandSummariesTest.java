@@ -114,7 +114,7 @@ final class ThousandSummariesTest {
       NodeSummary summary =
           new NodeSummary(
               "node-" + index,
-              "0.1.0",
+              "0.5.0",
               false,
               false,
               Instant.EPOCH,

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  */
 public final class MqttChannel extends ChannelDuplexHandler {
 
-  /** The library, and so version 0.4.0, gives all filters the identifier 1. */
+  /** A stored session may have the identifier 1, which the library gives to all filters. */
   private static final int FIRST_SUBSCRIPTION_ID = 2;
 
   private static final int MAX_SUBSCRIPTION_ID = 268_435_455;

@@ -292,7 +292,7 @@ final class LauncherTest {
   private void createJars(String... modules) throws IOException {
     for (String module : modules) {
       Path target = Files.createDirectories(home.resolve(module + "/target"));
-      Files.createFile(target.resolve("sorcha-peer-" + module + "-0.1.0.jar"));
+      Files.createFile(target.resolve("sorcha-peer-" + module + "-0.5.0.jar"));
     }
   }
 

@@ -343,7 +343,7 @@ class LegacyPeerIT {
     assertThat(Nodes.find(node, Transaction.of(large).id())).isEmpty();
   }
 
-  /** A peer that names no network, like nodes of commit 0fdb649. */
+  /** A peer that names no network. */
   @Test
   void namedNetworkRefusesLegacyPeers() throws Exception {
     PeerNode acme =

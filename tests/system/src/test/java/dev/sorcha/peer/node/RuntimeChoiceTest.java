@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how the launcher recognises a leaf, with certificates that 0.4.0 has issued. */
+/** Tests how the launcher recognises a leaf, with the certificates in stored data folders. */
 @Tag("system")
 final class RuntimeChoiceTest {
 

@@ -41,7 +41,7 @@ public final class ApiSamples {
       new NodeFacts(
           "alice",
           SELF,
-          "0.1.0",
+          "0.5.0",
           STARTED,
           "192.0.2.1:5001",
           Roles.DEFAULT,

@@ -62,7 +62,7 @@ public final class TransactionWriter {
     write(new RecordHead(through, count, 0, new TxId(gone, 0, 0, 0)));
   }
 
-  /** Writes signed statements. In a file that earlier releases may read, they follow the end. */
+  /** Writes signed statements. In a file, they follow the end. */
   public void addStatements(List<String> signed) throws IOException {
     StatementRecords.write(out, mark, signed);
   }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Says in a sentence what an event means. Sentences are made from the stored fields when they are
- * read, so they use today's names and cover the events of earlier releases.
+ * read, so they use today's names.
  */
 public final class EventSentences {
 

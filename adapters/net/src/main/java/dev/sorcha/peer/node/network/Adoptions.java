@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Members that have shown a valid certificate but have no admission, because an earlier release
- * issued the certificate or because the admission was lost with the authority. Every member lists
+ * Members that have shown a valid certificate but have no admission, because the register
+ * is not migrated yet or because the admission was lost with the authority. Every member lists
  * them, and the authority signs admissions for them. It is thread-safe.
  */
 final class Adoptions {
@@ -28,7 +28,7 @@ final class Adoptions {
   /** The name of a lost founder whose certificate this node has never seen. */
   private static final String UNSEEN_FOUNDER = "former-authority";
 
-  /** The limit for waiting admissions, which is the most members that an earlier release had. */
+  /** The limit for waiting admissions, which is the most members that a register has. */
   private static final int MAX_WAITING = 10_000;
 
   private final MemberState state;

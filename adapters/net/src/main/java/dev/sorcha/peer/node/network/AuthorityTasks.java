@@ -33,7 +33,7 @@ final class AuthorityTasks {
   private final Adoptions adoptions;
   private final RestoreMark restore;
 
-  /** The register of an earlier release, until it is migrated. */
+  /** The register, until it is migrated. */
   private volatile Optional<Register> register;
 
   AuthorityTasks(

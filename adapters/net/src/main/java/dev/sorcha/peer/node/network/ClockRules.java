@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 record ClockRules(MemberState state, Instant now) {
 
   /**
-   * An earlier release ignored the root's start. If this node's certificate is from before it, the
-   * network already works with a root that was dated in the future, and must keep working.
+   * If this node's certificate is from before the root's start, the network already works with a
+   * root that was dated in the future, and must keep working.
    */
   private boolean isBeforeNetwork() {
     return now.isBefore(state.root().getNotBefore().toInstant())

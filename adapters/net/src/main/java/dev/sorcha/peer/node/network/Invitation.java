@@ -32,7 +32,7 @@ public record Invitation(
 
   private static final int VERSION = 1;
 
-  /** Earlier releases cannot be leaves, and refuse this version before they spend the secret. */
+  /** The version of a leaf's invitation. */
   private static final int LEAF_VERSION = 2;
 
   private static final int ID_BYTES = 32;

@@ -354,7 +354,7 @@ public final class Issuer {
    * may have been lost.
    *
    * @param joining the public key that the node proved in its TLS handshake
-   * @param requestId see {@link JoinRequestId}; empty from a node of version 0.1.0
+   * @param requestId see {@link JoinRequestId}; empty if the node sends none
    */
   public synchronized Issued join(PublicKey joining, String secret, String requestId)
       throws IOException, RefusedException {

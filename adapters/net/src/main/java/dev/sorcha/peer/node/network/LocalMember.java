@@ -101,7 +101,7 @@ public final class LocalMember {
 
   /**
    * The members and invitations. Besides the signed ones, it lists peers that have shown a valid
-   * certificate, and the register of an earlier release that waits for the key.
+   * certificate, and a register whose migration waits for the key.
    */
   public Roster roster() {
     return upkeep.preview(parts.clock().instant());

@@ -80,7 +80,7 @@ final class MemberState {
 
   /**
    * The present key of the authority. Without a statement it is the node that this one joined at,
-   * because the founder runs an earlier release.
+   * because the founder has not migrated its register yet.
    */
   PeerId authority() {
     Roster roster = roster();

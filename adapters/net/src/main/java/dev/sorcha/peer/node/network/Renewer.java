@@ -73,8 +73,7 @@ final class Renewer {
     this.dataDir = parts.dataDir();
     this.clock = parts.clock();
     this.newKeys = parts.newKeys();
-    // An earlier release may have stored a certificate from a wrong key, or a key change was cut
-    // off.
+    // The stored certificate may be from a wrong key, or a key change was cut off.
     this.urgent =
         !KeyFiles.hasSigned(state.root(), state.certificate()) || NextKey.isDrafted(dataDir);
   }
@@ -291,7 +290,7 @@ final class Renewer {
     }
     Instant now = clock.instant();
     if (!MemberCertificate.isValidAt(certificate, now)) {
-      // An earlier release also issues an expired certificate once its root has ended.
+      // A certificate that was never valid says nothing about the clocks.
       foundLead =
           Optional.of(Duration.between(Authority.issuedAt(certificate), now))
               .filter(

@@ -28,7 +28,7 @@ public final class SeenInvitations {
     this.hashes = List.copyOf(hashes);
   }
 
-  /** Reads the record of a data folder. Members that joined with an older version have none. */
+  /** Reads the record of a data folder. A member may have none. */
   public static SeenInvitations of(Path dataDir) throws IOException {
     if (!Files.exists(file(dataDir))) {
       return new SeenInvitations(List.of());

@@ -98,7 +98,7 @@ public final class Refusals {
 
               @Override
               public void onError(Throwable error) {
-                // An older version has no such call.
+                // A peer that speaks only the specification has no such call.
                 opened.channel().shutdownNow();
               }
 

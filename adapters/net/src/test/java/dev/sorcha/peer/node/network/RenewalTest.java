@@ -239,7 +239,7 @@ final class RenewalTest {
             KeyFiles.readCertificates(first.file("ca.crt")).getFirst(),
             NO_PASSPHRASE);
     network.pass(Duration.ofDays(3_645));
-    // An earlier release issues certificates that end with the root, and never renews it.
+    // This authority issues certificates that end with the root, and never renews it.
     X509Certificate cut = old.issue(lab.key(), "lab", false, LIFETIME, network.clock.instant());
     lab.network().renewed(List.of(cut));
     lab.response = _ -> new Issuer.Issued(cut, old.certificate(), List.of(), List.of());

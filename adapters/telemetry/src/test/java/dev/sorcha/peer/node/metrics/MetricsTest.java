@@ -49,7 +49,7 @@ final class MetricsTest {
   @AutoClose
   private final Metrics metrics =
       new Metrics(
-          "0.1.0",
+          "0.5.0",
           () -> status,
           () -> 17,
           () -> 23,

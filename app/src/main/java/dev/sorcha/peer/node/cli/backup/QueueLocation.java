@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * Finds the queue file of a data folder for commands that read it directly.
  *
- * <p>The folder remembers the file in its {@link DatabaseLocation}. A node of an earlier version
+ * <p>The folder remembers the file in its {@link DatabaseLocation}. A folder without that record
  * names it only in {@code node.json}, which a crash or a snapshot leaves behind. After the folder
  * has moved, either path may lead to the transactions of another node.
  */

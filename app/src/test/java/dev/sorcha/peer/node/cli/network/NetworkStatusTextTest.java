@@ -186,7 +186,7 @@ final class NetworkStatusTextTest {
                 List.of(
                     member("busy", "online", 0, waitingFor(120_000)),
                     member("restarted", "online", 0, waitingFor(3_600_000)),
-                    member("earlier", "online", 0, summary("0.3.0", 3)),
+                    member("earlier", "online", 0, summary("0.5.0", 3)),
                     member("unheard", "unverified", 0, null))))
         .startsWith(
             "NAME       BEHIND  OLDEST  OUTBOX  OLDEST  OUT    IN      UPTIME  AGE",
@@ -198,6 +198,6 @@ final class NetworkStatusTextTest {
 
   private static Summary waitingFor(long millis) {
     var traffic = new NetworkStatusJson.Traffic(3_600_000, 72_000_000_000L, 900_000, 1, millis);
-    return new Summary(14_000, "0.4.0", false, "healthy", 679, 0, 0, 0, 0, 0, List.of(), traffic);
+    return new Summary(14_000, "0.5.0", false, "healthy", 679, 0, 0, 0, 0, 0, List.of(), traffic);
   }
 }

@@ -64,7 +64,7 @@ public interface LogView {
   Optional<Arrival> arrivalAt(long position);
 
   /**
-   * Whether version 0.1.0 imported a record as history, without dating it. It is offered only to
+   * Whether a record was imported as history without a date. It is offered only to
    * those that want it all.
    */
   boolean isWithheld(long position);

@@ -75,7 +75,7 @@ public final class PeerLifecycle implements MembershipControl.Connections {
 
   /** A hello showed that the peer understands our frames. */
   void onOurs(PeerId peer, Instant now, Effects out) {
-    // If the link breaks, the peer's first answer to a call corrects this for an earlier release.
+    // If the link breaks, the peer's first answer to a call corrects this.
     knownPeers.setConfirming(peer, true);
 
     // A read would leave a cursor at a probed hub, which holds its retention back.

@@ -496,7 +496,7 @@ final class LogReaderTest {
   @ValueSource(booleans = {false, true})
   void whatAMemberStoredBeforeItsUpgradeIsNoLossIfItWasLinkedThen(boolean wasLinked) {
     now = now.plus(Duration.ofDays(2));
-    // Earlier versions saved such a cursor for a linked member that served no log.
+    // Migrated data has such a cursor for a linked member that served no log.
     Cursor untracked = Cursor.indirect(LogPosition.NONE, 0, OptionalInstant.of(now));
     state.cursors().vouch(wasLinked ? HUB : OTHER, untracked);
 

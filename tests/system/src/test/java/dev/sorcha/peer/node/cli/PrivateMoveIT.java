@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Moves an open network with a data folder of commit 0fdb649 to a private one, with the commands
+ * Moves an open network with a stored data folder to a private one, with the commands
  * that docs/operate/networks.md names. Each node is a process of its own.
  */
 @Tag("system")

@@ -180,7 +180,7 @@ final class CompatibilityTest {
     "0.6.0, Upgrading from 0.5.0, queue, false",
     "0.6.0, Upgrading from 0.5.0, `dead queue`, false",
     "0.6.0, Changed, `queue`, false",
-    "0.5.0, Upgrading from 0.4.0, `queue`, false"
+    "0.5.0, Upgrading, `queue`, false"
   })
   void onlyTheExactNameInALaterUpgradingSectionCounts(
       String version, String section, String text, boolean counts) {

@@ -19,7 +19,7 @@ final class DisplacedRows {
     }
   }
 
-  /** Adds rows to the table of a stopped node, as version 0.3.0 did. */
+  /** Adds rows to the table of a stopped node, numbered consecutively like migrated ones. */
   static void fill(Node node, int rows) {
     try (Connection on = open(node)) {
       for (int i = 0; i < rows; i++) {

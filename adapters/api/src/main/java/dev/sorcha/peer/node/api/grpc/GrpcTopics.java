@@ -86,7 +86,7 @@ final class GrpcTopics {
   }
 
   private static List<MessageContent> contentsOf(PublishRequest request) {
-    // An older node would publish the one list and drop the other.
+    // Two lists would leave the order of the messages open.
     if (request.getMessagesCount() > 0 && request.getExpiringMessagesCount() > 0) {
       throw new ApiException(
           ErrorCode.BAD_PARAMETER, "messages, expiring_messages: both given (expected: only one)");

@@ -24,7 +24,7 @@ final class BulkBody {
   private static final int MAX_TOPICS = 256;
   private static final int MAX_MESSAGES = 4_096;
 
-  /** A bit in the count of headers, so that nodes before 0.5.0 refuse the message. */
+  /** A bit in the count of headers, which says that the message has a deadline. */
   private static final int HAS_DEADLINE = 0x8000;
 
   private final ByteBuffer rest;

@@ -65,7 +65,7 @@ final class PublishRoutes {
         body -> List.of(Publications.content(UnsafeByteOperations.unsafeWrap(body), headers(ctx))));
   }
 
-  /** This is a route of its own, because nodes before 0.5.0 ignore unknown parameters. */
+  /** Publishes a message with a deadline. */
   void expiring(Context ctx) throws IOException {
     publish(
         ctx,

@@ -80,7 +80,7 @@ public final class NetworkStatusJson {
    * @param ageMillis the age of all these values
    * @param behind transactions that it knows of and has not fetched yet
    * @param historyRemaining positions of an archive's log that it has yet to read
-   * @param traffic null if the member runs version 0.3.0 or earlier
+   * @param traffic null if the member has not reported it
    */
   public record Summary(
       long ageMillis,

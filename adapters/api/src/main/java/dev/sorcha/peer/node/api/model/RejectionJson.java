@@ -59,7 +59,7 @@ public final class RejectionJson {
   /**
    * Some rejections of a subscriber, by position; none after the last.
    *
-   * @param withoutCopy the same on every page; absent before version 0.4.0
+   * @param withoutCopy the same on every page
    */
   public record Page(
       String schema, String name, List<Row> rejections, @Nullable List<Counted> withoutCopy) {

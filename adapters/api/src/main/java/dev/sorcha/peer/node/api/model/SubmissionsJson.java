@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param timed number of copies at peers with a known time
  * @param p50Ms median time of the copies of the last ten minutes, or null
  * @param p95Ms 95th percentile of the same times, or null
- * @param acceptedContents the messages and other transactions that {@code accepted} stands for;
- *     null only from an earlier release
+ * @param acceptedContents the messages and other transactions that {@code accepted} stands for
  * @param waitingContents the same for {@code waiting}; null if the node has not counted them
  */
 public record SubmissionsJson(

@@ -115,7 +115,7 @@ public final class SubscriberJson {
    *
    * @param sequence for a message its position, and the hash and size are then its envelope's
    * @param topic empty for a transaction
-   * @param id the ID of a message, or the hash of a transaction; absent before version 0.3.0
+   * @param id the ID of a message, or the hash of a transaction
    */
   public record Item(
       long sequence, String hash, int size, long receivedAt, String topic, @Nullable String id) {

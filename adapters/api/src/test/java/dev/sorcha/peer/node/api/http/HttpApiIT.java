@@ -212,7 +212,7 @@ final class HttpApiIT {
     assertThat(status.get("schema").asString()).isEqualTo("status/v1");
     assertThat(status.get("id").asString()).isEqualTo(ApiSamples.SELF.hex());
     assertThat(status.get("name").asString()).isEqualTo("alice");
-    assertThat(status.get("version").asString()).isEqualTo("0.1.0");
+    assertThat(status.get("version").asString()).isEqualTo("0.5.0");
     assertThat(status.get("state").asString()).isEqualTo("online");
     assertThat(status.get("stateReason").asString()).isEqualTo("1 of 1 peers");
     assertThat(status.get("roles").toString()).isEqualTo("[\"full\",\"bootstrap\"]");

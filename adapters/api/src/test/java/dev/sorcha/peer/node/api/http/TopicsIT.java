@@ -775,7 +775,7 @@ final class TopicsIT {
             .getGroups(0);
     assertThat(group.getMessages(0).getOvertaken()).isEqualTo(isOvertaken);
     assertThat(group.getOrder())
-        .as("the order by which 0.2.0 chooses the handler")
+        .as("the order of a retried group")
         .isEqualTo("next");
   }
 

@@ -273,9 +273,7 @@ public final class Authority {
     }
   }
 
-  /**
-   * Every earlier release demands both usages, and so refuses a leaf even if it ignores the role.
-   */
+  /** A leaf's certificate cannot serve, even at a peer that ignores the role. */
   private static ExtendedKeyUsage usageOf(String role) {
     return role.equals(Member.LEAF)
         ? new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth)

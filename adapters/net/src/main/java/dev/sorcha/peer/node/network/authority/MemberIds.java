@@ -22,7 +22,7 @@ public final class MemberIds {
     return PREFIX + member.hex();
   }
 
-  /** Returns the member ID, which certificates of earlier versions and other authorities lack. */
+  /** Returns the member ID, which a certificate may lack, such as one of another authority. */
   public static Optional<PeerId> of(X509Certificate certificate) {
     Collection<List<?>> names;
     try {

@@ -112,7 +112,7 @@ final class StatementText {
     return fields;
   }
 
-  /** URLs have a field of their own, because 0.1.0 cannot read a claim with one as an address. */
+  /** URLs have a field of their own. */
   private static List<String> fields(Claim.Authority authority) {
     Map<Boolean, List<PeerAddress>> byUrl =
         authority.addresses().stream().collect(Collectors.partitioningBy(PeerAddress::isWebSocket));

@@ -36,7 +36,6 @@ public final class GuestStream implements StreamObserver<TunnelFrame> {
     }
   }
 
-  /** A node of 0.1.0 does not know the call. */
   @Override
   public void onError(Throwable failed) {
     receiver.accept(new Tunnel.Close(0, Tunnel.Reason.NOT_LINKED));

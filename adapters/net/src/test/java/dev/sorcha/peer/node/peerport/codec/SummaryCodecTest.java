@@ -28,7 +28,7 @@ final class SummaryCodecTest {
   private static final NodeSummary FULL =
       new NodeSummary(
           "zürich-1",
-          "0.1.0",
+          "0.5.0",
           true,
           true,
           Instant.parse("2030-01-01T00:00:00Z"),

@@ -83,7 +83,7 @@ final class BackupContents {
   }
 
   private void add(String name, Path path) throws IOException, StoreException {
-    // A restore accepts the location, because the backups of earlier versions may include it.
+    // A restore accepts the location, because a backup may include it.
     if (BackupNames.isLeftOut(path.getFileName().toString()) || name.equals(FileNames.LOCATION)) {
       return;
     }

@@ -98,7 +98,7 @@ public final class CursorGuard {
    * @param hasMarks whether the marks of retention are those of the last run
    * @param maxAssigned the last sequence that the database itself knew
    * @param expectsMark whether a node has run on this database, and so has left a {@code
-   *     SequenceMark}. Databases of older versions may have none
+   *     SequenceMark}. A migrated database may have none
    */
   public record Found(boolean isNew, boolean hasMarks, long maxAssigned, boolean expectsMark) {}
 

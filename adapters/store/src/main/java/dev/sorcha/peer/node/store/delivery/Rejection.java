@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param item the transaction. For a message it is the envelope, with the message's position as its
  *     sequence
  * @param indexEntry what the topic index knew about a message; empty for a transaction
- * @param origin who signed a message; empty for a transaction, or if 0.3.0 has kept it
+ * @param origin who signed a message; empty for a transaction, or if it was not recorded
  * @param rejectedAt in Unix milliseconds. It grows with each rejection of the same item
  * @param isRetrying whether an operator has asked to deliver it again
  */

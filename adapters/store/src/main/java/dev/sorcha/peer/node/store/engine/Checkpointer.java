@@ -255,7 +255,7 @@ final class Checkpointer {
    */
   Set<TxId> requeue(List<Delivery> known, List<Delivery> waiting) throws StoreException {
     Set<TxId> discarded = new HashSet<>();
-    // This follows the waiting changes, so an earlier release cannot delete the new rows.
+    // This follows the waiting changes, so that none of them can delete the new rows.
     state.commit(
         true,
         true,

@@ -42,7 +42,7 @@ public final class StagingFiles {
   /** The written chunks of each stage, by index. */
   private final Map<Long, Map<Integer, Written>> written = new HashMap<>();
 
-  /** The number of records that name each stage. Earlier versions could give two the same one. */
+  /** The number of records that name each stage. Two stored records may share one. */
   private final Map<Long, Integer> used = new HashMap<>();
 
   private long last;

@@ -66,7 +66,7 @@ public final class DatabaseLocation {
 
   /** Returns the database that a start should open. */
   public Path choose(Path configured) {
-    // A folder of an earlier version may have no record. It has then used the configured database.
+    // A folder may have no record. It has then used the configured database.
     boolean isConfiguredOwn = recorded.isEmpty() && exists(configured) && !isRestored();
     boolean keepsLast = hasLastUsed() && !isConfiguredOwn && !isHeld(placeOf(lastUsed()));
     return keepsLast && !isSame(lastUsed(), configured) ? lastUsed() : configured;

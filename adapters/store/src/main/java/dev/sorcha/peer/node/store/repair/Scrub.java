@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the whole log slowly, to find damage while peers still have the bytes. It rewrites damaged
- * indexes and tables of contents, and builds the tables that an earlier version did not keep.
+ * indexes and tables of contents, and builds the tables that are missing.
  *
  * <p>It runs on the store thread, in slices that are short enough not to delay a group.
  */

@@ -33,7 +33,7 @@ public final class SequenceMark implements AutoCloseable {
   /** Sequences per write of the mark. A crash leaves at most as many unused. */
   static final int AHEAD = 1_000;
 
-  /** A line with the sequence, and a line with state and checksum that older versions lack. */
+  /** A line with the sequence, and an optional line with state and checksum. */
   private static final Pattern FORMAT =
       Pattern.compile("([0-9]{19})\n(?:(running|stopped|restored) *([0-9a-f]{8})\n)?");
 

@@ -63,7 +63,7 @@ public record MessageBatch(String application, String requestId, List<MessageCon
     return (high.getValue() << Integer.SIZE) | low.getValue();
   }
 
-  /** The fingerprint that versions before 0.5.0 have stored: the first 64 bits of a SHA-256. */
+  /** The fingerprint that migrated keys have: the first 64 bits of a SHA-256. */
   public long releasedFingerprint() {
     MessageDigest digest = Sha256.newDigest();
     forEachPart(digest::update);

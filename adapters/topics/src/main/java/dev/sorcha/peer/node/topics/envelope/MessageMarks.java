@@ -3,8 +3,8 @@ package dev.sorcha.peer.node.topics.envelope;
 import dev.sorcha.peer.wire.envelope.v1.Content;
 
 /**
- * What a message says to the services above topics. Storage and ordering ignore it, as do nodes
- * before 0.5.0, so no value may make an envelope invalid.
+ * What a message says to the services above topics. Storage and ordering ignore it, so no value may
+ * make an envelope invalid.
  *
  * @param expiresAt the deadline in Unix milliseconds, or 0 for none
  * @param tableVersion the version of a table of values after this message, or 0 for no table

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * What a start must know about reading the log a second time. Its table exists only once it has
- * been needed, and so is no reason for version 0.4.0 to refuse the file.
+ * been needed.
  *
  * @param passed the damage that the scan has passed, if any
  * @param followsRepair whether a second scan is under way that needs only repaired records

@@ -377,7 +377,7 @@ public final class OriginStream {
       stream.generation = in.getInt();
       stream.branch = in.getLong();
     }
-    // The state that 0.3.0 wrote ends here.
+    // A stored state may end here too.
     stream.beginning = in.hasRemaining() ? Beginning.of(in.get()) : Beginning.SETTLED;
     return stream;
   }

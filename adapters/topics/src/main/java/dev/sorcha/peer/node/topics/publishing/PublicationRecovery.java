@@ -27,8 +27,8 @@ import java.util.TreeMap;
 /**
  * Reads the keys and heads that the database lacks from the log's own envelopes, after a start.
  *
- * <p>Normally these are the envelopes since the last checkpoint. A database of 0.2.0, or a damaged
- * one, does not say what it lacks. Only the log's times are left then, and it reads the retry
+ * <p>Normally these are the envelopes since the last checkpoint. A migrated or damaged
+ * database does not say what it lacks. Only the log's times are left then, and it reads the retry
  * window before the newest own envelope, or further back for {@link RetryWindow#MIN_KEYS} keys.
  *
  * <p>The {@link KeyJournal} stands in for the newest envelopes if they are damaged. Older ones may

@@ -96,7 +96,7 @@ public final class RejectedItems {
           TxId.ofDigest(in.readNBytes(TxId.BYTES)),
           row.sizeBytes(),
           row.receivedAtMillis(),
-          // A rejection of 0.2.0 ends before this.
+          // A stored rejection may end before this.
           in.available() > 0 ? KeyStatus.valueOf(in.readUTF()) : KeyStatus.UNKNOWN);
     } catch (IOException | IllegalArgumentException damaged) {
       throw new ApiException(
