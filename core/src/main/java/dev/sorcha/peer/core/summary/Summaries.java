@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * a restore could turn back or a liar could exhaust.
  *
  * <p>Summaries are not signed. What a linked peer says about itself outranks all hearsay, and in a
- * private network hearsay counts only for admitted keys. Nothing but displays depends on them.
+ * private network hearsay counts only for admitted keys. Displays show them, and retention depends
+ * on them too: {@code HoldRelease} stops keeping records for a member whose summary says that it is
+ * up to date elsewhere.
  */
 public final class Summaries {
 

@@ -10,7 +10,6 @@ import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.boundary.LookupFor;
-import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.PageDetails;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.model.Check;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +49,7 @@ final class LogRead {
   private final long start;
   private final Instant startedAt;
   private final ArrayDeque<ReadPage> pages = new ArrayDeque<>();
+  private final ReadMeter meter;
 
   /** The position after which the next page begins. */
   private LogPosition next;
@@ -73,21 +72,8 @@ final class LogRead {
   private int retries;
 
   private Instant retriedAt;
-  private long listed;
-  private long unlisted;
-  private long fetched;
-  private long fetchedBytes;
   private boolean hasRequestedBodies;
   private boolean lacksSome;
-
-  /** The bytes that this node lacked of each page when it was checked. */
-  private long lackedBytes;
-
-  /** Pages take much of a thin line, so the rate of bodies is measured from the last one. */
-  private Instant listedAt;
-
-  private long bytesBeforeListed;
-  private Instant lastBodyAt;
 
   /** Whether the neighbour has left the latest request to its outbox. */
   private boolean isDeferred;
@@ -109,8 +95,7 @@ final class LogRead {
     this.askedAt = now;
     this.progressAt = now;
     this.retriedAt = now;
-    this.listedAt = now;
-    this.lastBodyAt = now;
+    this.meter = new ReadMeter(peer, pages, local::arrivedBytes, now);
   }
 
   /** Returns a new read of the same log. */
@@ -161,13 +146,7 @@ final class LogRead {
       pagesPerRequest =
           Math.clamp(isQuick ? 2L * pagesPerRequest : pagesPerRequest / 2, 1, config.maxPages());
     }
-    listed += page.old().size() + page.recent().size();
-    unlisted = isLast ? 0 : Math.max(0, page.end() - page.next());
-    if (isLast) {
-      listedAt = now;
-      lastBodyAt = now;
-      bytesBeforeListed = lackedBytes - pendingBytes(local::arrivedBytes);
-    }
+    meter.onListed(page, isLast, now);
     onProgress(now);
     ReadPage added = new ReadPage(page, next, local::isStored, now);
     pages.add(added);
@@ -184,7 +163,7 @@ final class LogRead {
   void retry(Unserved earlier, Instant now, Effects out) {
     ReadPage added = new ReadPage(earlier, next, now);
     pages.add(added);
-    listed += added.records();
+    meter.onRetried(added);
     onProgress(now);
     out.history(
         new Effect.FindMissing(peer, new LookupFor.Page(next.position()), added.unchecked()));
@@ -197,7 +176,7 @@ final class LogRead {
         // Gossip reports an oversized transaction to the applications.
         local.fetch(peer, page.onChecked(lacking, local.maxTransactionBytes()), now, out);
         local.fetch(peer, page.in(ReadPage.State.AWAITED), now, out);
-        lackedBytes += page.pendingBytes(local::arrivedBytes);
+        meter.onChecked(page);
         lacksSome |= page.pending() > 0 && page.retried().isEmpty();
         return;
       }
@@ -280,7 +259,7 @@ final class LogRead {
       if (page.is(id, ReadPage.State.REQUESTED)) {
         onProgress(now);
         isDeferred = false;
-        onFetched(body.size());
+        meter.onFetched(body.size());
         if (local.isStored(id)) {
           settle(page, id);
           page.remove(id);
@@ -292,11 +271,6 @@ final class LogRead {
       }
     }
     return false;
-  }
-
-  void onFetched(long sizeBytes) {
-    fetched++;
-    fetchedBytes += sizeBytes;
   }
 
   boolean hasRequestedBodies() {
@@ -342,7 +316,7 @@ final class LogRead {
           fetchedByGossip = OptionalLong.of(page.listed(id).sizeBytes());
         }
         page.remove(id);
-        lastBodyAt = now;
+        meter.onStored(now);
         onProgress(now);
       }
     }
@@ -460,9 +434,8 @@ final class LogRead {
 
   /** Drops pages beyond a thousand waiting transactions, which bounds a read without the turn. */
   void shrink() {
-    while (pages.size() > 1 && pending() > HistoryPage.MAX) {
-      lackedBytes -= pages.getLast().pendingBytes(local::arrivedBytes);
-      listed -= pages.removeLast().pending();
+    while (pages.size() > 1 && ReadPage.pendingIn(pages) > HistoryPage.MAX) {
+      meter.onDropped(pages.removeLast());
       next = pages.getLast().next();
       isAtEnd = false;
     }
@@ -474,10 +447,6 @@ final class LogRead {
       count += page.count(state);
     }
     return count;
-  }
-
-  private long pending() {
-    return pages.stream().mapToLong(ReadPage::pending).sum();
   }
 
   // Progress.
@@ -500,44 +469,13 @@ final class LogRead {
     return lacksOldThrough().isPresent() || startedAt.plus(QUICK_RESPONSE).isBefore(now);
   }
 
-  /** The records that are yet to be compared or fetched. */
-  long remaining() {
-    return unlisted + pending();
+  ReadMeter meter() {
+    return meter;
   }
 
-  /** The records that are compared or fetched. */
-  long done() {
-    return listed - pending();
-  }
-
-  NodeStatus.Backlog progress(Instant now) {
-    long pendingBytes = pendingBytes(local::arrivedBytes);
-    // The parts of a large body count as they arrive.
-    Instant measuredAt = pendingBytes < pendingBytes(_ -> 0) ? now : lastBodyAt;
-    return new NodeStatus.Backlog(
-        peer,
-        done(),
-        remaining(),
-        Duration.between(startedAt, now),
-        Math.max(0, lackedBytes - pendingBytes),
-        pendingBytes,
-        !isAtEnd || !pages.stream().allMatch(ReadPage::isChecked),
-        new NodeStatus.Backlog.Rate(
-            Math.max(0, lackedBytes - pendingBytes - bytesBeforeListed),
-            Duration.between(listedAt, measuredAt),
-            Duration.between(measuredAt, now)));
-  }
-
-  private long pendingBytes(ToLongFunction<Announcement> arrived) {
-    return pages.stream().mapToLong(it -> it.pendingBytes(arrived)).sum();
-  }
-
-  long fetched() {
-    return fetched;
-  }
-
-  long fetchedBytes() {
-    return fetchedBytes;
+  /** Whether the neighbour has listed its whole log. */
+  boolean isAtEnd() {
+    return isAtEnd;
   }
 
   void checkInvariants() {

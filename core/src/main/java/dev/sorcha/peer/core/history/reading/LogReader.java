@@ -399,7 +399,7 @@ public final class LogReader implements NeighbourLogs {
       OptionalLong size = read.onStored(id, now);
       if (size.isPresent() && !isCounted) {
         isCounted = true;
-        read.onFetched(size.getAsLong());
+        read.meter().onFetched(size.getAsLong());
         progress.onFetched(size.getAsLong());
       }
       needsStep = true;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -280,6 +281,10 @@ public final class ReadPage {
   /** The number of transactions that are neither stored nor missing. */
   int pending() {
     return entries.size();
+  }
+
+  static long pendingIn(Collection<ReadPage> pages) {
+    return pages.stream().mapToLong(ReadPage::pending).sum();
   }
 
   /** The bytes of those transactions that have yet to arrive; 0 until the page is checked. */

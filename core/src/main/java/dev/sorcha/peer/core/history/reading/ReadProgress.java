@@ -60,7 +60,7 @@ public final class ReadProgress {
   private static boolean isBacklog(LogSource source) {
     LogRead read = source.current();
     return read.lacksSome()
-        && (!source.isRead() || read.done() + read.remaining() > HistoryPage.MAX);
+        && (!source.isRead() || read.meter().done() + read.meter().remaining() > HistoryPage.MAX);
   }
 
   void onStep(LogSource source, Effects out) {
@@ -78,13 +78,13 @@ public final class ReadProgress {
       Duration took = Duration.between(read.startedAt(), now);
       out.publish(
           new NodeEvent.HistoryEnded(
-              source.peer(), read.fetched(), read.fetchedBytes(), took, read.isFinished(), reason));
+              source.peer(), read.meter().fetched(), read.meter().fetchedBytes(), took, read.isFinished(), reason));
       if (read.isFinished()) {
         out.publish(
             new NodeEvent.OrderRead(
                 source.peer(),
-                Math.clamp(read.done(), 0, Integer.MAX_VALUE),
-                Math.clamp(read.fetched(), 0, Integer.MAX_VALUE)));
+                Math.clamp(read.meter().done(), 0, Integer.MAX_VALUE),
+                Math.clamp(read.meter().fetched(), 0, Integer.MAX_VALUE)));
       }
     }
   }
@@ -130,8 +130,8 @@ public final class ReadProgress {
         from.map(LogSource::peer),
         config.wantsFullHistory() ? transactions : 0,
         config.wantsFullHistory() ? bytes : 0,
-        read.map(LogRead::done).orElse(0L),
-        read.map(it -> it.done() + it.remaining()).orElse(0L),
+        read.map(it -> it.meter().done()).orElse(0L),
+        read.map(it -> it.meter().done() + it.meter().remaining()).orElse(0L),
         readers);
   }
 
@@ -145,13 +145,13 @@ public final class ReadProgress {
     return reading.stream()
         .filter(source -> begun.contains(source.peer()) || isSlow(source.current(), now))
         .map(LogSource::current)
-        .max(Comparator.comparingLong(LogRead::remaining))
-        .map(read -> read.progress(now));
+        .max(Comparator.comparingLong(read -> read.meter().remaining()))
+        .map(read -> read.meter().backlog(read.isAtEnd(), now));
   }
 
   private static boolean isSlow(LogRead read, Instant now) {
     return read.lacksSome()
-        && read.remaining() > 0
+        && read.meter().remaining() > 0
         && !now.isBefore(read.startedAt().plus(SLOW_READ));
   }
 }
