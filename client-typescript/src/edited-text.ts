@@ -1,10 +1,7 @@
 /** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. */
 export function editedText(bytes: Buffer): string {
-  const mark = bytes.length % 2 === 0 ? bytes.toString("hex", 0, 2) : "";
-  if (mark === "feff") {
-    return Buffer.from(bytes).swap16().toString("utf16le", 2);
-  }
-  return mark === "fffe" ? bytes.toString("utf16le", 2) : bytes.toString("utf8");
+  const mark = bytes.toString("hex", 0, 2);
+  return new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
 }
 
 /**

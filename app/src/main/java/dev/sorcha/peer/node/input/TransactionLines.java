@@ -5,25 +5,20 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Reads a text in which each line is a transaction.
  *
  * <p>A line ends at a line feed or at the end of the text. All other bytes belong to the
  * transaction, including a carriage return and a byte order mark. In a text without any line feed,
- * carriage returns separate the lines. Lines of nothing but white space are skipped. UTF-16 is
- * refused, because its line feeds have two bytes.
+ * carriage returns separate the lines. Lines of nothing but white space are skipped. A text with
+ * the byte order mark of UTF-16 is refused, because its line feeds have two bytes.
  */
 public final class TransactionLines {
 
@@ -61,40 +56,6 @@ public final class TransactionLines {
     Buffer(InputStream in, char separator) {
       super(in, 65_536);
       this.separator = separator;
-    }
-
-    /**
-     * Whether the buffered start of the text is UTF-16 without a byte order mark. It has no control
-     * characters in that encoding, and has a line feed or only Latin letters. A stray zero byte can
-     * fake all that, so the rest must also be implausible as UTF-8.
-     */
-    boolean isUnmarked(Charset utf16) {
-      CharBuffer text = CharBuffer.allocate(count);
-      if (utf16.newDecoder().decode(ByteBuffer.wrap(buf, 0, count), text, false).isError()) {
-        return false;
-      }
-      text.flip();
-      return text.length() > 1
-          && text.charAt(0) != 0xfeff
-          && text.chars().allMatch(it -> !Character.isISOControl(it) || Character.isWhitespace(it))
-          && (text.chars().anyMatch(it -> it == '\n') || text.chars().allMatch(it -> it <= 0xff))
-          && (isMostlyAlphabetic(text) || (zeroBytes() > 1 && !isUtf8()));
-    }
-
-    /** In the alphabets from Latin to Thai, the upper byte of a letter is a control character. */
-    private static boolean isMostlyAlphabetic(CharBuffer text) {
-      return 2 * text.chars().filter(it -> it < 0x1000).count() > text.length();
-    }
-
-    private long zeroBytes() {
-      return IntStream.range(0, count).filter(at -> buf[at] == 0).count();
-    }
-
-    private boolean isUtf8() {
-      return !StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(buf, 0, count), CharBuffer.allocate(count), false)
-          .isError();
     }
 
     boolean hasTransaction() {
@@ -227,13 +188,6 @@ public final class TransactionLines {
     if (b < 0) {
       return Optional.empty();
     }
-    if (number == 0 && in.separator == '\n') {
-      for (Charset utf16 : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-        if (in.isUnmarked(utf16)) {
-          throw refusalOf(utf16);
-        }
-      }
-    }
     ByteArrayOutputStream line = new ByteArrayOutputStream(256);
     for (; b >= 0 && b != in.separator; b = in.read()) {
       if (line.size() < MAX_BYTES) {
@@ -260,17 +214,12 @@ public final class TransactionLines {
     return Optional.of(bytes);
   }
 
-  private Refused refusalOf(Charset utf16) {
-    return new Refused(
-        "%s: the text is in UTF-16 (expected: UTF-8; 'iconv -f %s -t UTF-8' converts it)"
-            .formatted(name, utf16.name()));
-  }
-
   private void lookAtMark(byte[] bytes) throws Refused {
     int first = bytes.length > 0 ? bytes[0] & 0xff : 0;
     int second = bytes.length > 1 ? bytes[1] & 0xff : 0;
     if ((first == 0xff && second == 0xfe) || (first == 0xfe && second == 0xff)) {
-      throw refusalOf(StandardCharsets.UTF_16);
+      throw new Refused(
+          name + ": the text is in UTF-16 (expected: UTF-8; 'iconv -f UTF-16 -t UTF-8' converts it)");
     }
     byteOrderMark =
         firstLine == 1

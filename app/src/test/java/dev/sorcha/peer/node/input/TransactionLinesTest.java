@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,30 +64,8 @@ final class TransactionLinesTest {
   }
 
   @Test
-  void textInUtf16WithoutAByteOrderMarkIsRefused() {
-    for (String encoding : List.of("UTF-16LE", "UTF-16BE")) {
-      for (String text :
-          List.of("u1\r\nu2\r\n", "one line", "\u0434\u0430\n", "\u4e0a\u6587\n\u4e00\n")) {
-        var in = new ByteArrayInputStream(text.getBytes(Charset.forName(encoding)));
-
-        assertThatThrownBy(() -> new TransactionLines(in, "x.txt").next())
-            .isInstanceOf(TransactionLines.Refused.class)
-            .hasMessageContaining("iconv -f " + encoding);
-      }
-    }
-  }
-
-  @Test
   void zeroBytesAloneAreNotTakenForUtf16() throws IOException {
     assertThat(transactions("a\0b\n\0\0\0c\n")).containsExactly("a\0b", "\0\0\0c");
-  }
-
-  @Test
-  void zeroByteBesideALineFeedIsNotTakenForUtf16() throws IOException {
-    for (String text :
-        List.of("one1\0\ntwo\nthree\n", "one\ntwo1\n\0three\n", "ab\0\ncd\0\n", "abcd\0\n")) {
-      assertThat(transactions(text)).containsExactly(text.split("\n"));
-    }
   }
 
   @Test

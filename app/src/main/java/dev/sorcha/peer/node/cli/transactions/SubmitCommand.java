@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
       "Exit status 3: no node answers; 6: the node refuses; 75: try again later.",
       "",
       "--lines sends every byte of a line except its line feed, also a carriage return. It skips"
-          + " blank lines and refuses UTF-16.",
+          + " blank lines, and refuses a text with the byte order mark of UTF-16.",
       "",
       "With --wait, a second line per transaction says how many peers have it. Exit status 5: the"
           + " time-out has passed, and the node continues; 6: no peer took the transaction."
