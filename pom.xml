@@ -100,6 +100,8 @@
     <version.grpc>1.85.1</version.grpc>
     <version.commons-compress>1.28.0</version.commons-compress>
     <version.commons-io>2.20.0</version.commons-io>
+    <version.commons-lang>3.20.0</version.commons-lang>
+    <version.commons-text>1.15.0</version.commons-text>
     <version.fastcsv>4.4.0</version.fastcsv>
     <version.gson>2.15.0</version.gson>
     <version.jackson>3.3.0</version.jackson>
@@ -351,6 +353,18 @@
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>${version.commons-io}</version>
+      </dependency>
+      <!-- Variables in the configuration, and suggestions for mistyped words. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>${version.commons-text}</version>
+      </dependency>
+      <!-- Commons Text needs a later version than Commons Compress names. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${version.commons-lang}</version>
       </dependency>
       <!-- Tables of values in CSV. It limits the size of a row, and says whether a cell had quotes. -->
       <dependency>

@@ -1,10 +1,13 @@
 package dev.sorcha.peer.node.cli;
 
-import dev.sorcha.peer.node.config.EditDistance;
 import java.util.List;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 /** Suggests commands and options for a mistyped word. */
 final class Suggestions {
+
+  /** Counts changed, added, removed and swapped letters. */
+  private static final DamerauLevenshteinDistance TYPING_ERRORS = new DamerauLevenshteinDistance();
 
   private Suggestions() {}
 
@@ -14,7 +17,7 @@ final class Suggestions {
     int max = Math.max(1, word.length() / 3);
     return words.stream()
         .filter(known ->
-            EditDistance.between(word, known) <= max
+            TYPING_ERRORS.apply(word, known) <= max
                 || (word.length() > 2 && known.startsWith(word)))
         .toList();
   }

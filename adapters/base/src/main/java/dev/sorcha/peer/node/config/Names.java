@@ -4,12 +4,16 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 /** Compares spellings of keys and suggests corrections. */
 final class Names {
 
   /** Longest compared name; the longest key has less than half of this. */
   private static final int MAX_CHARACTERS = 64;
+
+  /** Counts changed, added, removed and swapped letters. */
+  private static final DamerauLevenshteinDistance TYPING_ERRORS = new DamerauLevenshteinDistance();
 
   private Names() {}
 
@@ -25,7 +29,7 @@ final class Names {
   static boolean resembles(String name, String known) {
     String given = normal(name);
     return given.length() <= MAX_CHARACTERS
-        && EditDistance.between(given, normal(known)) <= known.length() / 4;
+        && TYPING_ERRORS.apply(given, normal(known)) <= known.length() / 4;
   }
 
   /** Returns the nearest candidate with at most two typing errors, or a third of its length. */
@@ -37,8 +41,8 @@ final class Names {
     return candidates.stream()
         .filter(candidate -> {
           String known = normal(candidate);
-          return EditDistance.between(wanted, known) <= Math.max(2, known.length() / 3);
+          return TYPING_ERRORS.apply(wanted, known) <= Math.max(2, known.length() / 3);
         })
-        .min(Comparator.comparingInt(candidate -> EditDistance.between(wanted, normal(candidate))));
+        .min(Comparator.comparingInt(candidate -> TYPING_ERRORS.apply(wanted, normal(candidate))));
   }
 }

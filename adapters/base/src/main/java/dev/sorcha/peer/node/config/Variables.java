@@ -1,22 +1,33 @@
 package dev.sorcha.peer.node.config;
 
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.commons.lang3.StringUtils;
+import org.apache.commons.text.StringSubstitutor;
+import org.apache.commons.text.lookup.StringLookup;
 
 /**
  * Replaces environment variables in a text: {@code ${NAME}}, and {@code ${NAME:-default}}, whose
- * default may contain variables, too. Takes linear time.
+ * default may contain variables, too. A variable's value is never expanded.
  */
-final class Variables {
+final class Variables implements StringLookup {
 
-  /** Deepest nesting; each level uses stack. */
-  private static final int MAX_DEPTH = 8;
+  /** Most variables in one text. Each level of nesting uses stack, and reads the text again. */
+  private static final int MAX_VARIABLES = 100;
 
-  private final String text;
+  private static final Pattern MALFORMED = Pattern.compile("\\$\\{(?![A-Za-z_]\\w*+(}|:-))");
+
+  /**
+   * Stands for an unset variable, which is no mistake in an unused default. No variable's value
+   * contains a zero.
+   */
+  private static final Pattern UNSET = Pattern.compile("\0(\\w++)\0");
+
   private final Map<String, String> environment;
-  private int at;
+  private int replaced;
 
-  private Variables(String text, Map<String, String> environment) {
-    this.text = text;
+  private Variables(Map<String, String> environment) {
     this.environment = environment;
   }
 
@@ -24,70 +35,41 @@ final class Variables {
    * @throws IllegalArgumentException if a variable is unset or malformed
    */
   static String expand(String text, Map<String, String> environment) {
-    return new Variables(text, environment).until(text.length(), 0, true);
-  }
-
-  /**
-   * Returns the expanded text up to a closing brace, or to the end.
-   *
-   * @param used whether the text is used; variables in an unused default may be unset
-   */
-  private String until(int end, int depth, boolean used) {
-    StringBuilder out = new StringBuilder();
-    while (at < end) {
-      if (depth > 0 && text.charAt(at) == '}') {
-        return out.toString();
-      }
-      if (text.startsWith("${", at)) {
-        out.append(variable(depth + 1, used));
-      } else {
-        out.append(text.charAt(at++));
-      }
-    }
-    if (depth > 0) {
-      throw wrongForm();
-    }
-    return out.toString();
-  }
-
-  private String variable(int depth, boolean used) {
-    if (depth > MAX_DEPTH) {
-      throw wrongForm();
-    }
-    at += 2;
-    int start = at;
-    while (at < text.length() && isNameCharacter(text.charAt(at), at == start)) {
-      at++;
-    }
-    String name = text.substring(start, at);
-    String value = environment.getOrDefault(name, "");
-    boolean hasDefault = !name.isEmpty() && text.startsWith(":-", at);
-    String fallback = "";
-    if (hasDefault) {
-      at += 2;
-      fallback = until(text.length(), depth, used && value.isEmpty());
-    }
-    if (name.isEmpty() || at == text.length() || text.charAt(at) != '}') {
-      throw wrongForm();
-    }
-    at++;
-    if (used && !hasDefault && !environment.containsKey(name)) {
+    int opened = StringUtils.countMatches(text, "${");
+    if (opened > MAX_VARIABLES) {
       throw new IllegalArgumentException(
-          "${%s} is not set (expected: an environment variable, or ${%s:-default})"
-              .formatted(name, name));
+          DisplayText.text(text) + " (expected: at most " + MAX_VARIABLES + " variables)");
     }
-    return value.isEmpty() ? fallback : value;
+    Variables variables = new Variables(environment);
+    String expanded =
+        new StringSubstitutor(variables)
+            .setEscapeChar(Character.MAX_VALUE) // Not a character, so nothing escapes.
+            .setValueDelimiterMatcher(null)
+            .setEnableSubstitutionInVariables(true)
+            .setDisableSubstitutionInValues(true)
+            .replace(text);
+    if (variables.replaced != opened || MALFORMED.matcher(text).find()) {
+      throw new IllegalArgumentException(
+          DisplayText.text(text) + " (expected: variables as ${NAME} or ${NAME:-default})");
+    }
+    Matcher unset = UNSET.matcher(expanded);
+    if (unset.find()) {
+      throw new IllegalArgumentException(
+          "${%1$s} is not set (expected: an environment variable, or ${%1$s:-default})"
+              .formatted(unset.group(1)));
+    }
+    return expanded;
   }
 
-  private IllegalArgumentException wrongForm() {
-    return new IllegalArgumentException(
-        DisplayText.text(text) + " (expected: variables as ${NAME} or ${NAME:-default})");
-  }
-
-  private static boolean isNameCharacter(char c, boolean first) {
-    return c == '_'
-        || (c >= 'A' && c <= 'Z')
-        || (c >= 'a' && c <= 'z')
-        || (!first && c >= '0' && c <= '9');
+  /** As in a shell, a default also replaces an empty value. */
+  @Override
+  @SuppressWarnings("deprecation") // It is the interface's only abstract method.
+  public String lookup(String variable) {
+    replaced++;
+    String[] parts = variable.split(":-", 2);
+    if (parts.length == 1) {
+      return environment.getOrDefault(variable, "\0" + variable + "\0");
+    }
+    return StringUtils.defaultIfEmpty(environment.get(parts[0]), parts[1]);
   }
 }
