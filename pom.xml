@@ -104,6 +104,7 @@
     <version.commons-text>1.15.0</version.commons-text>
     <version.fastcsv>4.4.0</version.fastcsv>
     <version.gson>2.15.0</version.gson>
+    <version.httpcore>5.4.4</version.httpcore>
     <version.jackson>3.3.0</version.jackson>
     <version.jacoco>0.8.16</version.jacoco>
     <version.jline>4.6.0</version.jline>
@@ -371,6 +372,12 @@
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${version.fastcsv}</version>
+      </dependency>
+      <!-- The commands' HTTP. It starts no threads, and knows no proxies, redirects or retries. -->
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${version.httpcore}</version>
       </dependency>
       <!-- Backups as tar archives. -->
       <dependency>

@@ -58,6 +58,10 @@
       <artifactId>fastcsv</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.sorcha.peer</groupId>
       <artifactId>sorcha-peer-test-support</artifactId>
       <scope>test</scope>

@@ -9,10 +9,9 @@ import dev.sorcha.peer.node.api.model.ProblemJson;
 import dev.sorcha.peer.node.api.model.RequestJson;
 import dev.sorcha.peer.node.api.model.SubscriberJson;
 import dev.sorcha.peer.node.api.model.TransactionJson;
-import dev.sorcha.peer.node.cli.http.HttpConnection.Content;
-import dev.sorcha.peer.node.cli.http.HttpConnection.Head;
-import dev.sorcha.peer.node.cli.http.HttpConnection.Request;
-import dev.sorcha.peer.node.cli.http.MinimalHttpClient;
+import dev.sorcha.peer.node.cli.http.NodeHttp;
+import dev.sorcha.peer.node.cli.http.NodeHttp.Request;
+import dev.sorcha.peer.node.cli.http.NodeHttp.Response;
 import dev.sorcha.peer.node.cli.json.CliJson;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.InputFiles;
@@ -38,6 +37,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.io.entity.EntityTemplate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -66,7 +68,7 @@ public final class NodeClient implements AutoCloseable {
    */
   public static final Duration MIN_CLOCK_SKEW = Duration.ofSeconds(3);
 
-  private final MinimalHttpClient http;
+  private final NodeHttp http;
   private final URI api;
 
   /** How far the node's clock is ahead of this one. */
@@ -85,7 +87,7 @@ public final class NodeClient implements AutoCloseable {
     this.api = api;
     this.token = token;
     this.source = source;
-    this.http = new MinimalHttpClient(api, tls);
+    this.http = new NodeHttp(api, tls);
   }
 
   /**
@@ -119,15 +121,23 @@ public final class NodeClient implements AutoCloseable {
 
   /** Submits a transaction. When this returns, it is on the node's disk. */
   public Accepted submit(byte[] body) throws NodeUnreachable, ApiProblem {
-    return submit(TxId.hash(body), Content.of(body));
+    return submit(TxId.hash(body), bytes(body));
   }
 
   /** Submits the bytes of a file, without reading all of them into memory. */
   public Accepted submit(Path body) throws IOException, NodeUnreachable, ApiProblem {
-    return submit(InputFiles.hash(Files.newInputStream(body)), Content.of(body));
+    TxId id = InputFiles.hash(Files.newInputStream(body));
+    long size = Files.size(body);
+    return submit(
+        id,
+        new EntityTemplate(size, null, null, out -> {
+          if (Files.copy(body, out) != size) {
+            throw new IOException(body + " has changed while it was sent");
+          }
+        }));
   }
 
-  private Accepted submit(TxId id, Content body) throws NodeUnreachable, ApiProblem {
+  private Accepted submit(TxId id, HttpEntity body) throws NodeUnreachable, ApiProblem {
     return accepted(id, json(send("POST", "/api/v1/transactions" + custodyQuery, BYTES, body)));
   }
 
@@ -138,7 +148,7 @@ public final class NodeClient implements AutoCloseable {
         ByteBuffer.allocate(bodies.stream().mapToInt(body -> Integer.BYTES + body.length).sum());
     bodies.forEach(body -> request.putInt(body.length).put(body));
     JsonNode response =
-        json(send("POST", "/api/v1/transactions/batch", BYTES, Content.of(request.array())));
+        json(send("POST", "/api/v1/transactions/batch", BYTES, bytes(request.array())));
     List<Optional<Accepted>> outcomes = new ArrayList<>(bodies.size());
     for (int i = 0; i < bodies.size(); i++) {
       JsonNode outcome = response.path(i);
@@ -198,13 +208,13 @@ public final class NodeClient implements AutoCloseable {
   /** Posts bytes with these headers and returns the response. */
   public JsonNode post(String path, Map<String, String> headers, byte[] body)
       throws NodeUnreachable, ApiProblem {
-    return json(send("POST", path, headers, Content.of(body)));
+    return json(send("POST", path, headers, bytes(body)));
   }
 
   /** Sends the bytes of a large document with any method, and returns the response. */
   public <T> Document<T> request(String method, String path, byte[] json, Class<T> type)
       throws NodeUnreachable, ApiProblem {
-    return document(send(method, path, JSON, Content.of(json)), type);
+    return document(send(method, path, JSON, bytes(json)), type);
   }
 
   /**
@@ -245,7 +255,7 @@ public final class NodeClient implements AutoCloseable {
       throws NodeUnreachable, ApiProblem {
     return sketch == null
         ? open("GET", path, Map.of(), null, COMPUTE_TIMEOUT, true)
-        : open("POST", path, BYTES, Content.of(sketch), COMPUTE_TIMEOUT, true);
+        : open("POST", path, BYTES, bytes(sketch), COMPUTE_TIMEOUT, true);
   }
 
   /** Returns those of the transactions whose bytes the node does not have. */
@@ -253,7 +263,7 @@ public final class NodeClient implements AutoCloseable {
     ByteBuffer request = ByteBuffer.allocate(ids.size() * TxId.BYTES);
     ids.forEach(id -> request.put(id.toBytes()));
     byte[] response =
-        send("POST", "/api/v1/transactions/missing", BYTES, Content.of(request.array()));
+        send("POST", "/api/v1/transactions/missing", BYTES, bytes(request.array()));
     List<TxId> missing = new ArrayList<>();
     for (int at = 0; at + TxId.BYTES <= response.length; at += TxId.BYTES) {
       missing.add(TxId.ofDigest(Arrays.copyOfRange(response, at, at + TxId.BYTES)));
@@ -265,7 +275,7 @@ public final class NodeClient implements AutoCloseable {
   public ImportJson.Imported importPart(byte[] file, boolean offersOld)
       throws NodeUnreachable, ApiProblem {
     String path = "/api/v1/transactions/import" + (offersOld ? "?offer=all" : "");
-    return document(send("POST", path, BYTES, Content.of(file)), ImportJson.Imported.class).value();
+    return document(send("POST", path, BYTES, bytes(file)), ImportJson.Imported.class).value();
   }
 
   /**
@@ -273,9 +283,9 @@ public final class NodeClient implements AutoCloseable {
    * fails if the connection stays silent for as long as a response may take.
    */
   public InputStream deliveries(String path) throws NodeUnreachable, ApiProblem {
-    MinimalHttpClient.Response response =
+    Response response =
         send("GET", path, Map.of("Accept", "text/event-stream"), null, RESPONSE_TIMEOUT, false);
-    if (response.head().field(NodeVersion.HEADER).isPresent()) {
+    if (response.field(NodeVersion.HEADER).isPresent()) {
       return response.body();
     }
     try (InputStream _ = response.body()) {
@@ -333,7 +343,7 @@ public final class NodeClient implements AutoCloseable {
   }
 
   /** Compares the clocks by the Date header, which has whole seconds only. */
-  private void compareClocks(Head response) {
+  private void compareClocks(Response response) {
     Instant here = Instant.now();
     response
         .field("Date")
@@ -356,12 +366,16 @@ public final class NodeClient implements AutoCloseable {
     http.close();
   }
 
-  private static Content text(String document) {
-    return Content.of(document.getBytes(StandardCharsets.UTF_8));
+  private static HttpEntity bytes(byte[] content) {
+    return new ByteArrayEntity(content, null);
+  }
+
+  private static HttpEntity text(String document) {
+    return bytes(document.getBytes(StandardCharsets.UTF_8));
   }
 
   private byte[] send(
-      String method, String path, Map<String, String> headers, @Nullable Content content)
+      String method, String path, Map<String, String> headers, @Nullable HttpEntity content)
       throws NodeUnreachable, ApiProblem {
     try (InputStream body = open(method, path, headers, content, false)) {
       return body.readNBytes(MAX_RESPONSE_BYTES);
@@ -375,7 +389,7 @@ public final class NodeClient implements AutoCloseable {
       String method,
       String path,
       Map<String, String> headers,
-      @Nullable Content content,
+      @Nullable HttpEntity content,
       boolean streaming)
       throws NodeUnreachable, ApiProblem {
     return open(method, path, headers, content, RESPONSE_TIMEOUT, streaming);
@@ -385,32 +399,32 @@ public final class NodeClient implements AutoCloseable {
       String method,
       String path,
       Map<String, String> headers,
-      @Nullable Content content,
+      @Nullable HttpEntity content,
       Duration timeout,
       boolean streaming)
       throws NodeUnreachable, ApiProblem {
     return send(method, path, headers, content, timeout, streaming).body();
   }
 
-  private MinimalHttpClient.Response send(
+  private Response send(
       String method,
       String path,
       Map<String, String> headers,
-      @Nullable Content content,
+      @Nullable HttpEntity content,
       Duration timeout,
       boolean streaming)
       throws NodeUnreachable, ApiProblem {
     Map<String, String> all = new HashMap<>(headers);
     all.put("Authorization", "Bearer " + token);
     try {
-      MinimalHttpClient.Response response =
+      Response response =
           http.send(new Request(method, path, all, content), timeout, streaming);
-      compareClocks(response.head());
-      if (response.head().status() / 100 == 2) {
+      compareClocks(response);
+      if (response.status() / 100 == 2) {
         return response;
       }
       try (InputStream body = response.body()) {
-        throw problem(response.head(), body.readNBytes(65_536));
+        throw problem(response, body.readNBytes(65_536));
       }
     } catch (IOException broken) {
       throw unreachable(broken, timeout);
@@ -434,7 +448,7 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
-  private static ApiProblem problem(Head response, byte[] body) {
+  private static ApiProblem problem(Response response, byte[] body) {
     long retryAfter = response.field("Retry-After").map(NodeClient::seconds).orElse(-1L);
     return problem(response.status(), body, retryAfter);
   }

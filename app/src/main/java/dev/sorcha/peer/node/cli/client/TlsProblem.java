@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.cli.client;
 
 import dev.sorcha.peer.client.internal.Trust;
-import dev.sorcha.peer.node.cli.http.HttpConnection;
 import dev.sorcha.peer.node.cli.terminal.Formats;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** Explains why no TLS connection to an API was made. */
 final class TlsProblem {
 
+  /** The first bytes of a TLS alert, as HttpCore quotes them in place of a status line. */
+  private static final String TLS_ALERT = "[0x15][0x03]";
+
   private TlsProblem() {}
 
   /** Returns the reason with its remedy; empty if TLS is not the reason. */
   static Optional<String> of(URI api, IOException why) {
-    if (why instanceof HttpConnection.SpeaksTls) {
+    if (why instanceof ProtocolException && String.valueOf(why.getMessage()).contains(TLS_ALERT)) {
       return Optional.of(api + " answers only with TLS: use https:// in --api");
     }
     if (!(why instanceof SSLException)) {

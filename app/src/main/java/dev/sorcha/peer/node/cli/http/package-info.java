@@ -1,7 +1,4 @@
-/**
- * A small HTTP/1.1 client with server-sent events. It starts much faster than the clients of the
- * JDK.
- */
+/** The commands' connections to a node, and its server-sent events. */
 @NullMarked
 package dev.sorcha.peer.node.cli.http;
 

@@ -8,8 +8,7 @@ import dev.sorcha.peer.node.cli.client.NodeFolder;
 import dev.sorcha.peer.node.cli.client.NodeInfo;
 import dev.sorcha.peer.node.cli.client.NodeUnreachable;
 import dev.sorcha.peer.node.cli.command.NodeOptions;
-import dev.sorcha.peer.node.cli.http.HttpConnection;
-import dev.sorcha.peer.node.cli.http.MinimalHttpClient;
+import dev.sorcha.peer.node.cli.http.NodeHttp;
 import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import java.io.IOException;
@@ -64,9 +63,9 @@ record HealthProbe(String word, boolean alive) {
 
   /** Asks the telemetry port, which needs no token and does not share connections with the API. */
   private static HealthProbe ofTelemetry(URI telemetry, @Nullable SSLSocketFactory tls) {
-    try (MinimalHttpClient http = new MinimalHttpClient(telemetry, tls)) {
-      MinimalHttpClient.Response live = get(http, "/livez");
-      boolean alive = live.head().status() == 200;
+    try (NodeHttp http = new NodeHttp(telemetry, tls)) {
+      NodeHttp.Response live = get(http, "/livez");
+      boolean alive = live.status() == 200;
       // The connection serves the next request once its response was read.
       read(live);
       ProbeJson.Probed ready =
@@ -84,12 +83,12 @@ record HealthProbe(String word, boolean alive) {
         health.findings().stream().noneMatch(finding -> FATAL_FINDINGS.contains(finding.code())));
   }
 
-  private static MinimalHttpClient.Response get(MinimalHttpClient http, String path)
+  private static NodeHttp.Response get(NodeHttp http, String path)
       throws IOException {
-    return http.send(new HttpConnection.Request("GET", path, Map.of(), null), TIMEOUT, false);
+    return http.send(new NodeHttp.Request("GET", path, Map.of(), null), TIMEOUT, false);
   }
 
-  private static byte[] read(MinimalHttpClient.Response response) throws IOException {
+  private static byte[] read(NodeHttp.Response response) throws IOException {
     try (InputStream body = response.body()) {
       return body.readNBytes(MAX_BODY_BYTES);
     }

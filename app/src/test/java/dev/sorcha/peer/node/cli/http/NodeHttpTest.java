@@ -3,8 +3,7 @@ package dev.sorcha.peer.node.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.sorcha.peer.node.cli.http.HttpConnection.Content;
-import dev.sorcha.peer.node.cli.http.HttpConnection.Request;
+import dev.sorcha.peer.node.cli.http.NodeHttp.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -22,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the HTTP client with answers given byte by byte. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
-final class MinimalHttpClientTest {
+final class NodeHttpTest {
 
   private static final Duration SOON = Duration.ofSeconds(10);
   private static final Request GET = new Request("GET", "/x?y", Map.of("A", "b"), null);
@@ -47,12 +48,12 @@ final class MinimalHttpClientTest {
 
   private final Queue<String> requests = new ConcurrentLinkedQueue<>();
   private ServerSocket server;
-  private MinimalHttpClient http;
+  private NodeHttp http;
 
   @BeforeEach
   void start() throws IOException {
     server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    http = new MinimalHttpClient(URI.create("http://127.0.0.1:" + server.getLocalPort()), null);
+    http = new NodeHttp(URI.create("http://127.0.0.1:" + server.getLocalPort()), null);
     Thread.ofVirtual().start(this::serve);
   }
 
@@ -86,7 +87,7 @@ final class MinimalHttpClientTest {
     return text(http.send(GET, SOON, false));
   }
 
-  private static String text(MinimalHttpClient.Response answer) throws IOException {
+  private static String text(NodeHttp.Response answer) throws IOException {
     try (InputStream body = answer.body()) {
       return new String(body.readAllBytes(), StandardCharsets.US_ASCII);
     }
@@ -115,13 +116,13 @@ final class MinimalHttpClientTest {
       delimiter = '~',
       textBlock =
           """
-          '' ~ was closed
-          'SSH-2.0-OpenSSH_10\r\n' ~ not an answer of HTTP/1.1: 'SSH-2.0-
-          'HTTP/1.1 abc\r\n\r\n' ~ not a size: 'abc'
-          'HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n' ~ not a size: '-1'
-          'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello' ~ closed within an answer
-          'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhello' ~ more than 1 bytes
-          'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n' ~ was closed
+          '' ~ failed to respond
+          'SSH-2.0-OpenSSH_10\r\n' ~ SSH-2.0-
+          'HTTP/1.1 abc\r\n\r\n' ~ invalid status code
+          'HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n' ~ content length: -1
+          'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello' ~ Premature end of Content-Length
+          'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhello' ~ Unexpected content at the end of chunk
+          'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n' ~ closing chunk expected
           """)
   void malformedAnswerIsAFailure(String answer, String message) {
     answers.add(answer.replace("\\r\\n", "\r\n"));
@@ -133,7 +134,7 @@ final class MinimalHttpClientTest {
   void endlessHeadIsAFailure() {
     answers.add("HTTP/1.1 200 OK\r\n" + "A: b\r\n".repeat(20_000));
 
-    assertThatThrownBy(this::get).hasMessageContaining("in a line or head");
+    assertThatThrownBy(this::get).hasMessageContaining("Maximum header count");
   }
 
   @Test
@@ -149,14 +150,42 @@ final class MinimalHttpClientTest {
   }
 
   @Test
+  void redirectIsNotFollowed() throws IOException {
+    answers.add("HTTP/1.1 307 Moved\r\nLocation: /z\r\nContent-Length: 0\r\n\r\n");
+
+    assertThat(http.send(GET, SOON, false).status()).isEqualTo(307);
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void unansweredRequestIsNotSentAgain() throws IOException {
+    String empty = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+    answers.addAll(List.of(empty + "|", empty));
+    Request post = new Request("POST", "/", Map.of(), new StringEntity("x"));
+    get();
+
+    assertThatThrownBy(() -> http.send(post, SOON, false)).isInstanceOf(IOException.class);
+    assertThat(answers).containsExactly(empty);
+  }
+
+  @Test
+  void closingAnEndlessBodyDoesNotWaitForItsEnd() throws IOException {
+    answers.add("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n|" + SILENCE);
+
+    try (InputStream body = http.send(GET, SOON, true).body()) {
+      assertThat(body.read()).isEqualTo('a');
+    }
+  }
+
+  @Test
   void refusalArrivesBeforeLargeContentIsSent() throws IOException {
     answers.add("HTTP/1.1 413 Too Large\r\nContent-Length: 2\r\n\r\nno");
-    Content large = Content.of(new byte[10 << 20]);
+    var large = new ByteArrayEntity(new byte[10 << 20], null);
 
-    MinimalHttpClient.Response answer =
+    NodeHttp.Response answer =
         http.send(new Request("POST", "/", Map.of(), large), SOON, false);
 
-    assertThat(answer.head().status()).isEqualTo(413);
+    assertThat(answer.status()).isEqualTo(413);
     assertThat(text(answer)).isEqualTo("no");
     assertThat(requests.remove()).contains("Expect: 100-continue", "Content-Length: 10485760");
   }
@@ -164,9 +193,9 @@ final class MinimalHttpClientTest {
   @Test
   void largeContentIsSentOnceTheServerWantsIt() throws IOException {
     answers.add("HTTP/1.1 100 Continue\r\n\r\n|HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n");
-    Content large = Content.of("x".repeat(65_537).getBytes(StandardCharsets.US_ASCII));
+    var large = new StringEntity("x".repeat(65_537));
 
-    assertThat(http.send(new Request("POST", "/", Map.of(), large), SOON, false).head().status())
+    assertThat(http.send(new Request("POST", "/", Map.of(), large), SOON, false).status())
         .isEqualTo(202);
     assertThat(requests).last().asString().startsWith("xxx");
   }
@@ -174,7 +203,7 @@ final class MinimalHttpClientTest {
   @Test
   void serverThatStopsReadingTimesOut() {
     answers.add("HTTP/1.1 100 Continue\r\n\r\n" + "|" + SILENCE);
-    Content large = Content.of(new byte[64 << 20]);
+    var large = new ByteArrayEntity(new byte[64 << 20], null);
 
     assertThatThrownBy(() ->
             http.send(new Request("POST", "/", Map.of(), large), Duration.ofMillis(300), false))
@@ -192,7 +221,7 @@ final class MinimalHttpClientTest {
   @Test
   void closeEndsAPendingRead() throws Exception {
     answers.add("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n|" + SILENCE);
-    MinimalHttpClient.Response answer = http.send(GET, SOON, true);
+    NodeHttp.Response answer = http.send(GET, SOON, true);
     assertThat(answer.body().read()).isEqualTo('a');
     CompletableFuture<String> rest = CompletableFuture.supplyAsync(() -> read(answer.body()));
 
