@@ -7,6 +7,7 @@ import dev.sorcha.peer.node.cli.client.RunningNodes;
 import dev.sorcha.peer.node.cli.command.NodeOptions;
 import dev.sorcha.peer.node.cli.command.Subcommand;
 import dev.sorcha.peer.node.cli.command.UsageException;
+import dev.sorcha.peer.node.cli.json.Document;
 import dev.sorcha.peer.node.cli.run.RunOptions;
 import dev.sorcha.peer.node.cli.terminal.CommandFailed;
 import dev.sorcha.peer.node.cli.terminal.Console;
@@ -220,6 +221,10 @@ public final class Cli {
           console.err().println("  " + hints.in(problem.remedy()));
         }
         yield problem.exitCode();
+      }
+      case Document.Mismatch mismatch -> {
+        console.say("the node's response cannot be read: " + mismatch.getMessage());
+        yield ExitCode.FAILED;
       }
       default -> {
         console.say("internal error in '" + String.join(" ", arguments) + "', please report it");

@@ -68,7 +68,7 @@ public final class OutboxClient {
     Document<OutboxJson.Queue> head = node.get("/api/v1/queue?after=0", OutboxJson.Queue.class);
     Document<OutboxJson.Queue> page = head;
     for (int pages = 1; pages < MAX_PAGES; pages++) {
-      entries.addAll(page.elements(OutboxJson.Queue::entries, OutboxJson.Entry.class));
+      entries.addAll(page.elements("entries", OutboxJson.Entry.class));
       Long next = page.value().next();
       if (next == null || entries.size() >= max) {
         break;
@@ -88,7 +88,7 @@ public final class OutboxClient {
           node.get(
               "/api/v1/dead-letters?after=" + after + "&reason=" + encoded(reason),
               OutboxJson.Letters.class);
-      letters.addAll(page.elements(OutboxJson.Letters::deadLetters, OutboxJson.Letter.class));
+      letters.addAll(page.elements("deadLetters", OutboxJson.Letter.class));
       Long next = page.value().next();
       if (next == null) {
         break;

@@ -1,61 +1,57 @@
 package dev.sorcha.peer.node.cli.json;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.sorcha.peer.core.model.PrintableText;
-import java.io.StringWriter;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Reads JSON, and prints it on one line.
- *
- * <p>Trees are read and written token by token, because starting a mapper costs a command 0.2 s of
- * CPU time. Only unusual values need the mapper.
- */
+/** Reads JSON, and prints it on one line. */
 public final class CliJson {
 
   /** Enough for a message of 64 MiB in Base64. */
   public static final int MAX_DOCUMENT_BYTES = 96 << 20;
 
-  private static final JsonFactory TOKENS =
-      JsonFactory.builder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder().maxStringLength(MAX_DOCUMENT_BYTES).build())
-          .build();
-  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  static final JsonMapper MAPPER = mapper();
 
   private CliJson() {}
 
-  /** Holds the mapper, so that it is created only when it is needed. */
-  private static final class Mapper {
-    static final JsonMapper ANY = new JsonMapper();
+  /** Creates a mapper that reads missing and null members as {@link Document} describes. */
+  private static JsonMapper mapper() {
+    StreamReadConstraints limits =
+        StreamReadConstraints.builder().maxStringLength(MAX_DOCUMENT_BYTES).build();
+    JsonMapper.Builder mapper =
+        JsonMapper.builder(JsonFactory.builder().streamReadConstraints(limits).build())
+            .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
+            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+    JsonSetter.Value empty = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY, Nulls.SKIP);
+    for (Class<?> type : List.of(String.class, List.class, Map.class)) {
+      mapper.withConfigOverride(type, override -> override.setNullHandling(empty));
+    }
+    return mapper.build();
   }
 
   /** Prints an object: {@code schema} first, then the other members by name. */
   public static String line(Map<String, ?> members) {
-    ObjectNode object = NODES.objectNode();
-    object.set("schema", tree(members.get("schema")));
-    new TreeMap<>(members).forEach((name, value) -> object.set(name, tree(value)));
+    ObjectNode object = MAPPER.createObjectNode().putPOJO("schema", members.get("schema"));
+    new TreeMap<>(members).forEach(object::putPOJO);
     return text(object);
   }
 
   /** Converts a record of the API to a JSON object. */
   public static ObjectNode object(Record record) {
-    return RecordBinder.write(record);
+    return MAPPER.valueToTree(record);
   }
 
   /** Formats the body of a request. It leaves out null members. */
@@ -63,55 +59,10 @@ public final class CliJson {
     return text(object(body).removeNulls());
   }
 
-  static JsonNode tree(@Nullable Object value) {
-    return switch (value) {
-      case JsonNode json -> json;
-      case String text -> NODES.stringNode(text);
-      case Integer number -> NODES.numberNode((int) number);
-      case Long number -> NODES.numberNode((long) number);
-      case Boolean fact -> NODES.booleanNode(fact);
-      case null, default -> Mapper.ANY.valueToTree(value);
-    };
-  }
-
   /** Prints a value in one line, which is safe for a terminal. */
   public static String text(JsonNode json) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator out = TOKENS.createGenerator(ObjectWriteContext.empty(), text)) {
-      write(json, out);
-    }
     // Such characters occur only in strings.
-    return escapeInvisible(text.toString());
-  }
-
-  private static void write(JsonNode json, JsonGenerator out) {
-    switch (json.getNodeType()) {
-      case OBJECT -> {
-        out.writeStartObject();
-        json.properties()
-            .forEach(member -> {
-              out.writeName(member.getKey());
-              write(member.getValue(), out);
-            });
-        out.writeEndObject();
-      }
-      case ARRAY -> {
-        out.writeStartArray();
-        json.forEach(element -> write(element, out));
-        out.writeEndArray();
-      }
-      case STRING -> out.writeString(json.stringValue());
-      case BOOLEAN -> out.writeBoolean(json.booleanValue());
-      case NULL -> out.writeNull();
-      case NUMBER -> {
-        switch (json.numberType()) {
-          case INT, LONG -> out.writeNumber(json.longValue());
-          case DOUBLE -> out.writeNumber(json.doubleValue());
-          default -> out.writeRawValue(json.toString());
-        }
-      }
-      case MISSING, BINARY, POJO -> out.writeRawValue(json.toString());
-    }
+    return escapeInvisible(MAPPER.writeValueAsString(json));
   }
 
   /**
@@ -120,23 +71,8 @@ public final class CliJson {
    * @throws IllegalArgumentException if the bytes are not valid JSON
    */
   public static JsonNode parse(byte[] bytes) {
-    try (JsonParser in = TOKENS.createParser(ObjectReadContext.empty(), bytes)) {
-      if (in.nextToken() != null) {
-        JsonNode value = read(in);
-        if (in.nextToken() == null) {
-          return value;
-        }
-      }
-    } catch (JacksonException malformed) {
-      throw new IllegalArgumentException("not JSON: " + malformed.getOriginalMessage(), malformed);
-    }
-    return unusual(bytes);
-  }
-
-  /** Lets the mapper handle empty input and input with several values. */
-  private static JsonNode unusual(byte[] bytes) {
     try {
-      return Mapper.ANY.readTree(bytes);
+      return MAPPER.readTree(bytes);
     } catch (JacksonException malformed) {
       throw new IllegalArgumentException("not JSON: " + malformed.getOriginalMessage(), malformed);
     }
@@ -144,36 +80,7 @@ public final class CliJson {
 
   /** Reads the value at the current token. */
   public static JsonNode read(JsonParser in) {
-    JsonToken token = in.currentToken();
-    return switch (token) {
-      case START_OBJECT -> {
-        ObjectNode object = NODES.objectNode();
-        while (in.nextToken() != JsonToken.END_OBJECT) {
-          String name = in.currentName();
-          in.nextToken();
-          object.set(name, read(in));
-        }
-        yield object;
-      }
-      case START_ARRAY -> {
-        ArrayNode array = NODES.arrayNode();
-        while (in.nextToken() != JsonToken.END_ARRAY) {
-          array.add(read(in));
-        }
-        yield array;
-      }
-      case VALUE_STRING -> NODES.stringNode(in.getString());
-      case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(token == JsonToken.VALUE_TRUE);
-      case VALUE_NULL -> NODES.nullNode();
-      case VALUE_NUMBER_FLOAT -> NODES.numberNode(in.getDoubleValue());
-      case VALUE_NUMBER_INT ->
-          switch (in.getNumberType()) {
-            case INT -> NODES.numberNode(in.getIntValue());
-            case LONG -> NODES.numberNode(in.getLongValue());
-            default -> (JsonNode) NODES.numberNode(in.getBigIntegerValue());
-          };
-      default -> throw new IllegalStateException("token " + token);
-    };
+    return MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(in);
   }
 
   /** Escapes, as JSON does, the characters that could move the cursor, or hide or reorder text. */

@@ -1,12 +1,9 @@
 package dev.sorcha.peer.node.cli.json;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * A JSON document from a node, in two views. Commands compute with its {@link #value}, a record of
@@ -19,7 +16,6 @@ public final class Document<T> {
 
   private final JsonNode json;
   private final Class<T> type;
-  private final RecordBinder binder = new RecordBinder();
   private @Nullable T value;
 
   private Document(JsonNode json, Class<T> type) {
@@ -43,28 +39,44 @@ public final class Document<T> {
 
   /** Returns a nested record, or one with empty values if the node has left it out. */
   public static <R> R orEmpty(@Nullable R record, Class<R> type) {
-    return record != null ? record : new RecordBinder().read(MissingNode.getInstance(), type);
+    return record != null ? record : of(CliJson.MAPPER.createObjectNode(), type).value();
   }
 
   public JsonNode json() {
     return json;
   }
 
-  /** Returns the record. It is created on first use, so printing the JSON needs no reflection. */
+  /**
+   * Returns the record. It is created on first use, so printing the JSON needs no reflection.
+   *
+   * @throws Mismatch if the JSON does not fit the record
+   */
   public T value() {
     if (value == null) {
-      value = binder.read(json, type);
+      if (!json.isObject()) {
+        throw new Mismatch("not a JSON object");
+      }
+      try {
+        value = CliJson.MAPPER.treeToValue(json, type);
+      } catch (JacksonException other) {
+        throw new Mismatch(other.getPathReference() + ": " + other.getOriginalMessage());
+      }
     }
     return value;
   }
 
-  /** Returns the elements of a list of records, each as a document of its own. */
-  public <E> List<Document<E>> elements(Function<T, List<E>> list, Class<E> elementType) {
-    List<Document<E>> documents = new ArrayList<>();
-    for (E element : list.apply(value())) {
-      documents.add(of(binder.sourceOf(Objects.requireNonNull(element)), elementType));
+  /** The JSON is not what a node sends. */
+  public static final class Mismatch extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    Mismatch(String message) {
+      super(CliJson.escapeInvisible(message));
     }
-    return documents;
+  }
+
+  /** Returns the elements of a member that is a list of records, each as a document of its own. */
+  public <E> List<Document<E>> elements(String member, Class<E> elementType) {
+    return json.path(member).valueStream().map(element -> of(element, elementType)).toList();
   }
 
   /** Whether the node has sent this member. */

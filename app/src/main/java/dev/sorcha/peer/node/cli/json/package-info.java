@@ -1,7 +1,4 @@
-/**
- * JSON without a mapper: trees that are read token by token, and their binding to the records of
- * the API.
- */
+/** The JSON that commands read and print, and its binding to the records of the API. */
 @NullMarked
 package dev.sorcha.peer.node.cli.json;
 

@@ -127,7 +127,7 @@ public final class EventsCommand extends NodeCommand {
     showsNames = !output.isJson() && OptionalDetails.showsNames(client, console());
     Document<EventJson.Page> response =
         client.get("/api/v1/events?limit=" + limit + filter, EventJson.Page.class);
-    response.elements(EventJson.Page::events, LoggedEvent.class).forEach(this::print);
+    response.elements("events", LoggedEvent.class).forEach(this::print);
     EventJson.Page page = response.value();
     if (follow) {
       follow(client, page.newest(), filter);

@@ -31,7 +31,7 @@ final class CertificateList {
           Csv.lines(
                   NetworkJson.Row.class,
                   CSV_COLUMNS,
-                  response.elements(NetworkJson.Members::members, NetworkJson.Row.class))
+                  response.elements("members", NetworkJson.Row.class))
               .forEach(console::print);
       case TABLE -> printTable(console, response.value(), client.now(), wide);
     }

@@ -47,7 +47,7 @@ final class NetworkInvitationsCommand extends NodeCommand {
         client().get("/api/v1/network/invitations", InvitationJson.Invitations.class);
     List<Document<InvitationJson.Invitation>> invitations =
         response
-            .elements(InvitationJson.Invitations::invitations, InvitationJson.Invitation.class)
+            .elements("invitations", InvitationJson.Invitation.class)
             .stream()
             .filter(invitation -> all || isOpen(invitation.value()))
             .toList();

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /** A client for the peers and the bans of a running node. */
 final class PeersClient {
@@ -36,9 +35,9 @@ final class PeersClient {
       Document<PeerJson.Page> page =
           node.get("/api/v1/peers?state=&after=" + after, PeerJson.Page.class);
       failureThreshold = page.value().failureThreshold();
-      rows.addAll(rows(page, PeerJson.Page::peers));
+      rows.addAll(rows(page, "peers"));
       if (pages == 0) {
-        absent = rows(page, PeerJson.Page::absent);
+        absent = rows(page, "absent");
       }
       String next = page.value().next();
       if (next == null || next.compareTo(after) <= 0) {
@@ -50,7 +49,7 @@ final class PeersClient {
   }
 
   private static List<PeerRow> rows(
-      Document<PeerJson.Page> page, Function<PeerJson.Page, List<PeerJson.Peer>> list) {
+      Document<PeerJson.Page> page, String list) {
     return page.elements(list, PeerJson.Peer.class).stream().map(PeerRow::new).toList();
   }
 
@@ -77,7 +76,7 @@ final class PeersClient {
   List<BanRow> bans() throws NodeUnreachable, ApiProblem {
     return node
         .get("/api/v1/bans", BanJson.Listed.class)
-        .elements(BanJson.Listed::bans, BanJson.Row.class)
+        .elements("bans", BanJson.Row.class)
         .stream()
         .map(BanRow::new)
         .toList();

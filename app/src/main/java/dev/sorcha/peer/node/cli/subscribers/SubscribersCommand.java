@@ -92,7 +92,7 @@ public final class SubscribersCommand extends WatchableCommand {
     Document<SubscriberJson.All> response =
         client.get("/api/v1/subscribers", SubscriberJson.All.class);
     List<Document<SubscriberJson.Row>> rows =
-        response.elements(SubscriberJson.All::subscribers, SubscriberJson.Row.class);
+        response.elements("subscribers", SubscriberJson.Row.class);
     if (quiet) {
       rows.forEach(row -> console().print(Cells.text(row.value().name())));
       return ExitCode.OK;

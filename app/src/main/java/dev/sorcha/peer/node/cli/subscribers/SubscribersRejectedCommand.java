@@ -58,7 +58,7 @@ final class SubscribersRejectedCommand extends SubscriberCommand {
   }
 
   private static List<Document<RejectionJson.Row>> rowsOf(Document<RejectionJson.Page> page) {
-    return page.elements(RejectionJson.Page::rejections, RejectionJson.Row.class);
+    return page.elements("rejections", RejectionJson.Row.class);
   }
 
   private Document<RejectionJson.Page> page(long after)

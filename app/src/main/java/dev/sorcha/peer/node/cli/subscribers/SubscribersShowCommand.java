@@ -39,7 +39,7 @@ final class SubscribersShowCommand extends SubscriberCommand {
     Document<SubscriberJson.Row> found =
         client()
             .get("/api/v1/subscribers", SubscriberJson.All.class)
-            .elements(SubscriberJson.All::subscribers, SubscriberJson.Row.class)
+            .elements("subscribers", SubscriberJson.Row.class)
             .stream()
             .filter(row -> row.value().name().equals(name()))
             .findFirst()

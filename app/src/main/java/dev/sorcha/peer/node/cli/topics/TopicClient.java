@@ -122,7 +122,7 @@ public final class TopicClient {
       throws CommandFailed, NodeUnreachable, ApiProblem {
     return LargeDocuments.get(
             client, "/api/v1/messages?" + query + EVERYTHING, TopicJson.Page.class)
-        .elements(TopicJson.Page::messages, TopicJson.Message.class);
+        .elements("messages", TopicJson.Message.class);
   }
 
   /** Returns the time by the node's clock, which the client learns from a response. */

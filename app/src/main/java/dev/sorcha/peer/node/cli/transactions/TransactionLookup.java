@@ -129,7 +129,7 @@ public final class TransactionLookup {
               client,
               "/api/v1/messages?strangers=true&limit=1000&prefix=" + digits,
               TopicJson.Page.class)
-          .elements(TopicJson.Page::messages, TopicJson.Message.class);
+          .elements("messages", TopicJson.Message.class);
     } catch (ApiProblem problem) {
       if (problem.status() == 404) {
         return List.of();

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.cli.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.node.api.model.RequestJson;
 import java.util.List;
@@ -65,10 +66,17 @@ final class DocumentTest {
   void unknownMembersAreIgnoredButStayInTheJson() {
     Document<Page> page = page("{\"new\":[1],\"items\":[{\"colour\":\"red\",\"name\":\"b\"}]}");
 
-    Document<Item> item = page.elements(Page::items, Item.class).getFirst();
+    Document<Item> item = page.elements("items", Item.class).getFirst();
 
     assertThat(item.value()).isEqualTo(new Item("b", 0));
     assertThat(CliJson.text(item.json())).isEqualTo("{\"colour\":\"red\",\"name\":\"b\"}");
+  }
+
+  @Test
+  void memberOfAnotherTypeIsNamed() {
+    assertThatThrownBy(page("{\"total\":[]}")::value)
+        .isInstanceOf(Document.Mismatch.class)
+        .hasMessageContaining("total");
   }
 
   @Test
