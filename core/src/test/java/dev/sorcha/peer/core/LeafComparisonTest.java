@@ -592,9 +592,7 @@ final class LeafComparisonTest {
           new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), contact);
       List<Announcement> rest = log.subList((int) after, log.size());
       hub.sends(
-          MEMBER,
-          new Frame.History.Page(
-              after, rest, List.of(), log.size(), log.size(), details));
+          MEMBER, new Frame.History.Page(after, rest, List.of(), log.size(), log.size(), details));
     } else if (frame instanceof Frame.History.Get(_, var ids)) {
       hub.sends(MEMBER, new Frame.History.Unavailable(ids, List.of()));
     }

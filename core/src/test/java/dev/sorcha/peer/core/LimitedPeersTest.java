@@ -151,8 +151,7 @@ final class LimitedPeersTest {
     Announcement listed = new Announcement(body(1).id(), 1_000_000);
     var details =
         new PageDetails(1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
-    reader.sends(
-        peer(1), new Frame.History.Page(0, List.of(listed), List.of(), 1, 1, details));
+    reader.sends(peer(1), new Frame.History.Page(0, List.of(listed), List.of(), 1, 1, details));
     reader.happens(new Input.MissingFound(peer(1), new LookupFor.Page(1), List.of(listed.id())));
     reader.happens(new Input.BatchEnded());
 

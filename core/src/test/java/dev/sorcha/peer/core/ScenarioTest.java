@@ -50,10 +50,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>Commands: {@code start N}, {@code link N M}, {@code unlink N M}, {@code submit N TEXT}, {@code
  * announce N->M TEXT}, {@code deliver N->M}, {@code drop N->M}, {@code forge N->M}, {@code wait N
- * MILLIS}, {@code pass N SECONDS}, {@code crash N}; {@code certify N} shows N the
- * certificates of the others; {@code remove N M} has the authority at N remove M; {@code small N}
- * starts a node with a limit of 16 bytes per transaction. Disks answer at once, links only on
- * command.
+ * MILLIS}, {@code pass N SECONDS}, {@code crash N}; {@code certify N} shows N the certificates of
+ * the others; {@code remove N M} has the authority at N remove M; {@code small N} starts a node
+ * with a limit of 16 bytes per transaction. Disks answer at once, links only on command.
  */
 final class ScenarioTest {
 

@@ -140,6 +140,7 @@ final class NetworkApiIT {
     call(first(), "POST", "/network/members/lab-2/remove", "");
 
     PrivateNetwork files = PrivateNetwork.of(caller.dataFolder()).orElseThrow();
-    Awaitility.await().untilAsserted(() -> assertThat(files.statements().roster().removals()).hasSize(1));
+    Awaitility.await()
+        .untilAsserted(() -> assertThat(files.statements().roster().removals()).hasSize(1));
   }
 }

@@ -219,7 +219,9 @@ public final class TransactionLines {
     int second = bytes.length > 1 ? bytes[1] & 0xff : 0;
     if ((first == 0xff && second == 0xfe) || (first == 0xfe && second == 0xff)) {
       throw new Refused(
-          name + ": the text is in UTF-16 (expected: UTF-8; 'iconv -f UTF-16 -t UTF-8' converts it)");
+          name
+              + ": the text is in UTF-16 (expected: UTF-8; 'iconv -f UTF-16 -t UTF-8' converts"
+              + " it)");
     }
     byteOrderMark =
         firstLine == 1

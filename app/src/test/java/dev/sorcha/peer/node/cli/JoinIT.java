@@ -214,8 +214,7 @@ final class JoinIT {
     done("first", "network", "remove", "lab");
     await()
         .atMost(SOON)
-        .until(() ->
-            PrivateNetwork.of(root.resolve("lab")).orElseThrow().refuses(removed.id()));
+        .until(() -> PrivateNetwork.of(root.resolve("lab")).orElseThrow().refuses(removed.id()));
     removed.close();
 
     start(old).close();

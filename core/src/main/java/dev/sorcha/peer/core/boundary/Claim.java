@@ -15,8 +15,8 @@ import java.util.Optional;
  * <p>Facts that must never be undone have subjects of their own, so that no later statement can
  * supersede them: a withdrawal, a removal, and that a key belongs to a member.
  *
- * <p>Claims about leaves have subjects of their own, so that no node takes a leaf for a member
- * that may read everything.
+ * <p>Claims about leaves have subjects of their own, so that no node takes a leaf for a member that
+ * may read everything.
  */
 public sealed interface Claim {
 

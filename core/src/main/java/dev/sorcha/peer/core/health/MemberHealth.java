@@ -69,8 +69,7 @@ public record MemberHealth(
       case ONLINE -> {
         if (summary.isEmpty() && sharing) {
           problems.add(
-              MemberProblemCode.NO_SUMMARY.problem(
-                  "it has ShareSummary off, or has no stream"));
+              MemberProblemCode.NO_SUMMARY.problem("it has ShareSummary off, or has no stream"));
         }
       }
       case SILENT -> problems.add(MemberProblemCode.SILENT.problem("no sign of life" + since));

@@ -100,7 +100,9 @@ public final class HubPositions {
     onChanged.run();
   }
 
-  /** Returns the leaf's part of a request. A cursor without patterns counts for its present rights. */
+  /**
+   * Returns the leaf's part of a request. A cursor without patterns counts for its present rights.
+   */
   public Optional<LeafQuery> queryFor(PeerId hub, HistoryConfig config) {
     if (!isLeaf) {
       return Optional.empty();
@@ -121,7 +123,8 @@ public final class HubPositions {
 
   /** False for a page that an abandoned read had requested for other patterns. */
   public boolean accepts(PeerId hub, Frame.History.Page page) {
-    return page.details().scope()
+    return page.details()
+        .scope()
         .map(it ->
             isLeaf
                 && (it.changed().isPresent()

@@ -39,10 +39,7 @@ public final class LeafFrames {
       // The link and the member list.
       case Frame.Hello _, Frame.Ping _, Frame.Pong _, Frame.Goodbye _ -> Sender.BOTH;
       case Frame.Condition _ -> Sender.HUB;
-      case Frame.Members.Digest _,
-          Frame.Members.Query _,
-          Frame.Members.Statements _ ->
-          Sender.BOTH;
+      case Frame.Members.Digest _, Frame.Members.Query _, Frame.Members.Statements _ -> Sender.BOTH;
 
       // A leaf finds and calls full members, and reports only on itself.
       case Frame.AskPeers _ -> Sender.LEAF;

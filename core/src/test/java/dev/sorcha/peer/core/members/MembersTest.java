@@ -69,16 +69,14 @@ final class MembersTest {
   void fullSetKeepsTheNewestRemovals() {
     members.onRemovals(full(10), out);
     Removal newest = new Removal(THIEF, "lab", "left", START.plusSeconds(1_000_000), "signed");
-    assertThat(members.onRemovals(List.of(newest), out))
-        .containsExactly(newest);
+    assertThat(members.onRemovals(List.of(newest), out)).containsExactly(newest);
     assertThat(members.isRemoved(THIEF)).isTrue();
     assertThat(members.isRemoved(peer(10))).isFalse();
     assertThat(members.usage().used()).isEqualTo(Members.MAX_REMOVED);
 
     // The oldest one does not come back.
     Removal oldest = new Removal(peer(10), "lab", "left", START.plusSeconds(10), "signed");
-    assertThat(members.onRemovals(List.of(oldest), out))
-        .isEmpty();
+    assertThat(members.onRemovals(List.of(oldest), out)).isEmpty();
     assertThat(members.isRemoved(peer(10))).isFalse();
   }
 

@@ -369,8 +369,7 @@ final class InquiriesTest {
             1, isLast, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty());
     reader.onPage(
         from,
-        new Frame.History.Page(
-            after, entries, List.of(), after + 1, after + 1, details),
+        new Frame.History.Page(after, entries, List.of(), after + 1, after + 1, details),
         now,
         out);
     findBodyMissing(from, new LookupFor.Page(after + 1));

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * Where in its log a member of a private network learned that a key was replaced or removed.
  *
- * <p>That place was not noted for a statement that was migrated, that a crash followed
- * at once, or that found the table full. The time in the statement then stands in for it.
+ * <p>That place was not noted for a statement that was migrated, that a crash followed at once, or
+ * that found the table full. The time in the statement then stands in for it.
  *
  * <p>A new, restored or returning node learns of a retirement before it gets the key's genuine
  * messages. So a grace period lasts from there until the node has caught up. The authority grants

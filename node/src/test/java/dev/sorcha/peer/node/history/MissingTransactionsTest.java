@@ -115,11 +115,24 @@ final class MissingTransactionsTest {
     HistoryFile file = HistoryFile.read(folder, RetentionSettings.DEFAULT, false);
     var _ = file.load(store, Duration.ofDays(7), 1, Instant.now());
     Optional<Duration> none = Optional.empty();
-    var query = new LogQuery(file.run(), 1, 0, true, false, none, none, false, Duration.ZERO, Instant.now(), Optional.empty());
+    var query =
+        new LogQuery(
+            file.run(),
+            1,
+            0,
+            true,
+            false,
+            none,
+            none,
+            false,
+            Duration.ZERO,
+            Instant.now(),
+            Optional.empty());
     CompletableFuture<Input> listed = new CompletableFuture<>();
     store
         .pages()
-        .list(new Effect.ListLog(PEER, new Frame.History.Ask(after, query)), file, listed::complete);
+        .list(
+            new Effect.ListLog(PEER, new Frame.History.Ask(after, query)), file, listed::complete);
     return ((Input.LogListed) listed.join()).page().orElseThrow();
   }
 

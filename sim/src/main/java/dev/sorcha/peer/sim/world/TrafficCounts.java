@@ -74,10 +74,7 @@ public final class TrafficCounts {
         gossipBytes += bytes;
       }
       case Request.Get _, Request.Stream _, Request.GetPart _ -> gossipBytes += bytes;
-      case Request.ListPeers _,
-          Request.Register _,
-          Request.Ping _,
-          Request.Statements _ ->
+      case Request.ListPeers _, Request.Register _, Request.Ping _, Request.Statements _ ->
           otherBytes += bytes;
     }
   }
@@ -92,10 +89,7 @@ public final class TrafficCounts {
       }
       case Response.NotFound _, Response.Contents _ -> gossipBytes += bytes;
       case Response.Part _, Response.NoPart _, Response.Later _ -> gossipBytes += bytes;
-      case Response.Peers _,
-          Response.Registered _,
-          Response.Pong _,
-          Response.Statements _ ->
+      case Response.Peers _, Response.Registered _, Response.Pong _, Response.Statements _ ->
           otherBytes += bytes;
     }
   }

@@ -299,7 +299,19 @@ final class FullBoundsIT {
   /** A peer that asks for more bodies from the log than its line holds, and does not read them. */
   private static HostilePeer.Script holdingHistory(TxId body) {
     Optional<Duration> none = Optional.empty();
-    var query = new LogQuery(0, 1, 0, true, false, none, none, false, Duration.ZERO, Instant.now(), Optional.empty());
+    var query =
+        new LogQuery(
+            0,
+            1,
+            0,
+            true,
+            false,
+            none,
+            none,
+            false,
+            Duration.ZERO,
+            Instant.now(),
+            Optional.empty());
     return new HostilePeer.Script() {
       private int turns;
       private volatile boolean isServed;

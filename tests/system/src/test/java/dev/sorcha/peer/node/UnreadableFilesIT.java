@@ -44,7 +44,8 @@ final class UnreadableFilesIT {
 
     assertThat(StartFiles.damagedIn(mounted)).isEmpty();
     assertThat(PrivateNetwork.of(mounted).orElseThrow().statements().all()).isEqualTo(all);
-    assertThat(PrivateNetwork.of(mounted).orElseThrow().statements().roster().removals()).hasSize(25);
+    assertThat(PrivateNetwork.of(mounted).orElseThrow().statements().roster().removals())
+        .hasSize(25);
   }
 
   @Test

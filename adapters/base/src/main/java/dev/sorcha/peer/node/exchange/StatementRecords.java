@@ -17,8 +17,8 @@ import java.util.zip.GZIPInputStream;
 /**
  * The signed statements of a private network in a file of transactions, one on each line.
  *
- * <p>Their records follow the end record. They have the
- * complement of the file's mark, so that no reader takes one for a transaction after damage.
+ * <p>Their records follow the end record. They have the complement of the file's mark, so that no
+ * reader takes one for a transaction after damage.
  */
 public final class StatementRecords {
   private static final int MAX_RECORD_BYTES = 128 << 10;

@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Members that have shown a valid certificate but have no admission, because the register
- * is not migrated yet or because the admission was lost with the authority. Every member lists
- * them, and the authority signs admissions for them. It is thread-safe.
+ * Members that have shown a valid certificate but have no admission, because the register is not
+ * migrated yet or because the admission was lost with the authority. Every member lists them, and
+ * the authority signs admissions for them. It is thread-safe.
  */
 final class Adoptions {
 

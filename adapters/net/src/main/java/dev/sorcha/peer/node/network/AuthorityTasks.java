@@ -192,9 +192,7 @@ final class AuthorityTasks {
     signer.sign(version, claim(addresses, former, signer));
     // Members call the key with the newest admission, and a partition can leave a member with two.
     signer.sign(
-        state.roster().admissionOf(state.self()).stream()
-            .filter(one -> !one.isAdopted())
-            .toList());
+        state.roster().admissionOf(state.self()).stream().filter(one -> !one.isAdopted()).toList());
     state.followAuthority();
   }
 

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  *
  * <p>The old keys must be refused at once, but their successor is not known yet, and a removal
  * would end the member. They are therefore replaced by the hash of the invitation, as a placeholder
- * for which nobody has a key. That tells the other members not to take their cursors
- * in the old machine's log for cursors in the new one's.
+ * for which nobody has a key. That tells the other members not to take their cursors in the old
+ * machine's log for cursors in the new one's.
  */
 record ReplacementRules(Roster roster) {
   static PeerId placeholderOf(String secretHash) {

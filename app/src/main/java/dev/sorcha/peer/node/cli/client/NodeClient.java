@@ -130,11 +130,15 @@ public final class NodeClient implements AutoCloseable {
     long size = Files.size(body);
     return submit(
         id,
-        new EntityTemplate(size, null, null, out -> {
-          if (Files.copy(body, out) != size) {
-            throw new IOException(body + " has changed while it was sent");
-          }
-        }));
+        new EntityTemplate(
+            size,
+            null,
+            null,
+            out -> {
+              if (Files.copy(body, out) != size) {
+                throw new IOException(body + " has changed while it was sent");
+              }
+            }));
   }
 
   private Accepted submit(TxId id, HttpEntity body) throws NodeUnreachable, ApiProblem {
@@ -262,8 +266,7 @@ public final class NodeClient implements AutoCloseable {
   public List<TxId> missing(List<TxId> ids) throws NodeUnreachable, ApiProblem {
     ByteBuffer request = ByteBuffer.allocate(ids.size() * TxId.BYTES);
     ids.forEach(id -> request.put(id.toBytes()));
-    byte[] response =
-        send("POST", "/api/v1/transactions/missing", BYTES, bytes(request.array()));
+    byte[] response = send("POST", "/api/v1/transactions/missing", BYTES, bytes(request.array()));
     List<TxId> missing = new ArrayList<>();
     for (int at = 0; at + TxId.BYTES <= response.length; at += TxId.BYTES) {
       missing.add(TxId.ofDigest(Arrays.copyOfRange(response, at, at + TxId.BYTES)));
@@ -417,8 +420,7 @@ public final class NodeClient implements AutoCloseable {
     Map<String, String> all = new HashMap<>(headers);
     all.put("Authorization", "Bearer " + token);
     try {
-      Response response =
-          http.send(new Request(method, path, all, content), timeout, streaming);
+      Response response = http.send(new Request(method, path, all, content), timeout, streaming);
       compareClocks(response);
       if (response.status() / 100 == 2) {
         return response;

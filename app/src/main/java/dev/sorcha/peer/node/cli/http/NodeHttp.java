@@ -58,7 +58,9 @@ public final class NodeHttp implements AutoCloseable {
   /** Larger content waits until the server wants it, so that a refusal always arrives. */
   private static final int EXPECT_CONTINUE_BYTES = 65_536;
 
-  /** The node's heads have 300 bytes. A proxy may omit {@code 100 Continue}; the time is a guess. */
+  /**
+   * The node's heads have 300 bytes. A proxy may omit {@code 100 Continue}; the time is a guess.
+   */
   private static final Http1Config LIMITS =
       Http1Config.custom()
           .setMaxLineLength(65_536)
@@ -144,7 +146,8 @@ public final class NodeHttp implements AutoCloseable {
 
   private ClassicHttpRequest message(Request request, Socket socket, Duration timeout) {
     var message = new BasicClassicHttpRequest(request.method(), null, null, request.target());
-    message.addHeader("Host", server.getHost() + (server.getPort() < 0 ? "" : ":" + server.getPort()));
+    message.addHeader(
+        "Host", server.getHost() + (server.getPort() < 0 ? "" : ":" + server.getPort()));
     request.fields().forEach(message::addHeader);
     HttpEntity content = request.content();
     if (content != null) {
@@ -237,8 +240,8 @@ public final class NodeHttp implements AutoCloseable {
   }
 
   /**
-   * Keeps a connection whose response was read to its end, and closes any other. Each method returns
-   * false, so that HttpCore does not read the rest.
+   * Keeps a connection whose response was read to its end, and closes any other. Each method
+   * returns false, so that HttpCore does not read the rest.
    */
   private final class BodyEnd implements EofSensorWatcher {
     private final Connection connection;

@@ -83,8 +83,7 @@ record HealthProbe(String word, boolean alive) {
         health.findings().stream().noneMatch(finding -> FATAL_FINDINGS.contains(finding.code())));
   }
 
-  private static NodeHttp.Response get(NodeHttp http, String path)
-      throws IOException {
+  private static NodeHttp.Response get(NodeHttp http, String path) throws IOException {
     return http.send(new NodeHttp.Request("GET", path, Map.of(), null), TIMEOUT, false);
   }
 

@@ -46,9 +46,7 @@ final class NetworkInvitationsCommand extends NodeCommand {
     Document<InvitationJson.Invitations> response =
         client().get("/api/v1/network/invitations", InvitationJson.Invitations.class);
     List<Document<InvitationJson.Invitation>> invitations =
-        response
-            .elements("invitations", InvitationJson.Invitation.class)
-            .stream()
+        response.elements("invitations", InvitationJson.Invitation.class).stream()
             .filter(invitation -> all || isOpen(invitation.value()))
             .toList();
     switch (output.format()) {

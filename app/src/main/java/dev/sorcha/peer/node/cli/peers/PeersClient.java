@@ -48,8 +48,7 @@ final class PeersClient {
     return new PeerList(failureThreshold, rows, absent);
   }
 
-  private static List<PeerRow> rows(
-      Document<PeerJson.Page> page, String list) {
+  private static List<PeerRow> rows(Document<PeerJson.Page> page, String list) {
     return page.elements(list, PeerJson.Peer.class).stream().map(PeerRow::new).toList();
   }
 

@@ -182,8 +182,7 @@ final class NodeHttpTest {
     answers.add("HTTP/1.1 413 Too Large\r\nContent-Length: 2\r\n\r\nno");
     var large = new ByteArrayEntity(new byte[10 << 20], null);
 
-    NodeHttp.Response answer =
-        http.send(new Request("POST", "/", Map.of(), large), SOON, false);
+    NodeHttp.Response answer = http.send(new Request("POST", "/", Map.of(), large), SOON, false);
 
     assertThat(answer.status()).isEqualTo(413);
     assertThat(text(answer)).isEqualTo("no");

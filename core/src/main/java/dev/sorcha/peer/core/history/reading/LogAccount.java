@@ -128,7 +128,8 @@ final class LogAccount {
     // A page may show a backlog long before it is complete, because a large body takes time.
     read.firstPage()
         .filter(ReadPage::lackedOld)
-        .ifPresent(it -> state.backlogs().begin(peer, OptionalInstant.of(it.oldAt()), state.memory()));
+        .ifPresent(
+            it -> state.backlogs().begin(peer, OptionalInstant.of(it.oldAt()), state.memory()));
   }
 
   void onComplete(ReadPage page, Instant now) {
@@ -138,7 +139,9 @@ final class LogAccount {
     if (page.lackedSome() && page.details().filter(it -> !it.isLast()).isPresent()) {
       state.backlogs().onBehind(peer, cursorAsOf(), OptionalInstant.of(page.oldAt()), memory);
     }
-    state.backlogs().onPage(peer, OptionalInstant.of(page.oldAt()), page.records(), page.lackedOld(), memory);
+    state
+        .backlogs()
+        .onPage(peer, OptionalInstant.of(page.oldAt()), page.records(), page.lackedOld(), memory);
     hasBacklog |= wasUpToDate && page.lackedOld();
     page.details().ifPresent(details -> noteDetails(page, details, now));
     boolean isBeforeJoin = reached.position() <= joinPosition;

@@ -120,9 +120,7 @@ final class LogRead {
     askedPages = Math.min(pagesPerRequest, config.maxPages() - pages.size());
     askedAt = now;
     progressAt = pages.isEmpty() ? now : progressAt;
-    out.send(
-        peer,
-        new Frame.History.Ask(next.position(), query.of(next.run(), askedPages)));
+    out.send(peer, new Frame.History.Ask(next.position(), query.of(next.run(), askedPages)));
   }
 
   /** Whether this is the page that the read waits for. */

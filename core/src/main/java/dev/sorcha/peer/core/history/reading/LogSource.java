@@ -273,8 +273,7 @@ final class LogSource {
 
   Frame.History.Ask position(Instant now) {
     LogPosition reached = account.reached();
-    return new Frame.History.Ask(
-        reached.position(), query(false, now).of(reached.run(), 1));
+    return new Frame.History.Ask(reached.position(), query(false, now).of(reached.run(), 1));
   }
 
   private LogQuery query(boolean wantsCursors, Instant now) {

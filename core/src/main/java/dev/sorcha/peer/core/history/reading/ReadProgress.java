@@ -78,7 +78,12 @@ public final class ReadProgress {
       Duration took = Duration.between(read.startedAt(), now);
       out.publish(
           new NodeEvent.HistoryEnded(
-              source.peer(), read.meter().fetched(), read.meter().fetchedBytes(), took, read.isFinished(), reason));
+              source.peer(),
+              read.meter().fetched(),
+              read.meter().fetchedBytes(),
+              took,
+              read.isFinished(),
+              reason));
       if (read.isFinished()) {
         out.publish(
             new NodeEvent.OrderRead(

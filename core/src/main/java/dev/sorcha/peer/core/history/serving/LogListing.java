@@ -70,8 +70,7 @@ public final class LogListing {
       omitted.put(Optional.empty(), storedBy(forgotten));
     }
 
-    boolean isCursorRecent =
-        known.isPresent() && query.isCursorRecent();
+    boolean isCursorRecent = known.isPresent() && query.isCursorRecent();
     List<HistoryPage.Entry> entries = new ArrayList<>();
     SequencedSet<TxId> late = new LinkedHashSet<>();
     OptionalInstant newestLate = OptionalInstant.NONE;

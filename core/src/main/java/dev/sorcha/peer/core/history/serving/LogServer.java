@@ -161,28 +161,26 @@ public final class LogServer {
       Effects out) {
     Frame.History.Page page = toFrame(to, reader, ask, listed, now);
     LogQuery query = ask.query();
-      PageDetails details = page.details();
-      reader.run = details.run();
-      state.losses().onServed(page.next());
-      if (query.run() != 0
-          && (listed.start() < ask.after() || details.firstContact().isPresent())) {
-        state.times().onRollbackShown(now);
-      }
-      // A new or restored member holds retention back before its first acknowledgement.
-      if (local.isMember.test(to)
-          && listed.start() < state.holds().readers().getOrDefault(to, Long.MAX_VALUE)) {
-        state.holds().hold(to, listed.start());
-      }
-      if (details.isLast() && query.wantsCursors()) {
-        new CursorFrames(state)
-            .forReader(local.isMember.test(to), !local.withholdsRejected(), now)
-            .forEach(frame -> out.send(to, frame));
-      }
-      if (!details.isLast() && query.pages() > 1) {
-        reader.asked =
-            Optional.of(
-                new Frame.History.Ask(
-                    page.next(), query.of(details.run(), query.pages() - 1)));
+    PageDetails details = page.details();
+    reader.run = details.run();
+    state.losses().onServed(page.next());
+    if (query.run() != 0 && (listed.start() < ask.after() || details.firstContact().isPresent())) {
+      state.times().onRollbackShown(now);
+    }
+    // A new or restored member holds retention back before its first acknowledgement.
+    if (local.isMember.test(to)
+        && listed.start() < state.holds().readers().getOrDefault(to, Long.MAX_VALUE)) {
+      state.holds().hold(to, listed.start());
+    }
+    if (details.isLast() && query.wantsCursors()) {
+      new CursorFrames(state)
+          .forReader(local.isMember.test(to), !local.withholdsRejected(), now)
+          .forEach(frame -> out.send(to, frame));
+    }
+    if (!details.isLast() && query.pages() > 1) {
+      reader.asked =
+          Optional.of(
+              new Frame.History.Ask(page.next(), query.of(details.run(), query.pages() - 1)));
     }
     out.send(to, page);
   }
@@ -249,8 +247,7 @@ public final class LogServer {
                 .map(it ->
                     new PageDetails.FirstContact(
                         it.start(), it.joinPosition(), Times.shorter(it.completeAge(), complete))));
-    return new Frame.History.Page(
-        page.after(), old, recent, next, page.end(), details);
+    return new Frame.History.Page(page.after(), old, recent, next, page.end(), details);
   }
 
   private PageDetails.Omission withSourcePosition(PageDetails.Omission omission) {

@@ -64,8 +64,8 @@ public interface LogView {
   Optional<Arrival> arrivalAt(long position);
 
   /**
-   * Whether a record was imported as history without a date. It is offered only to
-   * those that want it all.
+   * Whether a record was imported as history without a date. It is offered only to those that want
+   * it all.
    */
   boolean isWithheld(long position);
 }

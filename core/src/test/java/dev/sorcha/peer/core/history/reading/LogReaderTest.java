@@ -815,8 +815,7 @@ final class LogReaderTest {
       endBatch();
     }
 
-    assertThat(lastAskTo(OTHER).query().maxAge())
-        .contains(Duration.ofDays(wasUpToDate ? 3 : 1));
+    assertThat(lastAskTo(OTHER).query().maxAge()).contains(Duration.ofDays(wasUpToDate ? 3 : 1));
   }
 
   @ParameterizedTest

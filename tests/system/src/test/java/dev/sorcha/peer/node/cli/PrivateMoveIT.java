@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Moves an open network with a stored data folder to a private one, with the commands
- * that docs/operate/networks.md names. Each node is a process of its own.
+ * Moves an open network with a stored data folder to a private one, with the commands that
+ * docs/operate/networks.md names. Each node is a process of its own.
  */
 @Tag("system")
 final class PrivateMoveIT {

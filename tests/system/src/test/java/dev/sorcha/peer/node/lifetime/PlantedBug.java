@@ -73,8 +73,7 @@ enum PlantedBug {
    */
   Frame change(Frame frame, boolean isRoundAgreed) {
     return switch (frame) {
-      case Frame.History.Ask(var after, var query) ->
-          new Frame.History.Ask(after, change(query));
+      case Frame.History.Ask(var after, var query) -> new Frame.History.Ask(after, change(query));
       case Frame.History.Page page -> change(page, isRoundAgreed);
       case Frame.History.Ack(var cursor) when this == CURSOR_RUNS_AHEAD ->
           new Frame.History.Ack(new LogPosition(cursor.run(), cursor.position() + 1_000));
@@ -126,16 +125,16 @@ enum PlantedBug {
         page.next(),
         page.end(),
         new PageDetails(
-                details.run(),
-                details.isLast(),
-                pruned(page, details),
-                details.oldAge(),
-                this == PAGES_INVENT_OMISSIONS
-                    ? List.of(new PageDetails.Omission(Duration.ZERO, Optional.empty(), 0))
-                    : details.omitted(),
-                this == LOSSES_ARE_NOT_PASSED_ON ? List.of() : details.losses(),
-                details.firstContact(),
-                details.scope()));
+            details.run(),
+            details.isLast(),
+            pruned(page, details),
+            details.oldAge(),
+            this == PAGES_INVENT_OMISSIONS
+                ? List.of(new PageDetails.Omission(Duration.ZERO, Optional.empty(), 0))
+                : details.omitted(),
+            this == LOSSES_ARE_NOT_PASSED_ON ? List.of() : details.losses(),
+            details.firstContact(),
+            details.scope()));
   }
 
   private List<TxId> pruned(Frame.History.Page page, PageDetails details) {

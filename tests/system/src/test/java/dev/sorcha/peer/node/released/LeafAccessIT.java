@@ -54,8 +54,7 @@ final class LeafAccessIT {
         for (MethodDescriptor<?, ?> method : service.getMethods()) {
           String name = method.getFullMethodName();
           boolean isAllowed =
-              (name.contains("PeerMembership/")
-                      && !name.endsWith("/SyncStatements"))
+              (name.contains("PeerMembership/") && !name.endsWith("/SyncStatements"))
                   || name.endsWith("/Stream")
                   || name.endsWith("/Ping");
           assertThat(leaf.isDenied(hub, method)).as(name).isEqualTo(!isAllowed);

@@ -774,9 +774,7 @@ final class TopicsIT {
             .next()
             .getGroups(0);
     assertThat(group.getMessages(0).getOvertaken()).isEqualTo(isOvertaken);
-    assertThat(group.getOrder())
-        .as("the order of a retried group")
-        .isEqualTo("next");
+    assertThat(group.getOrder()).as("the order of a retried group").isEqualTo("next");
   }
 
   @Test

@@ -260,9 +260,9 @@ public final class StatementStore {
   }
 
   /**
-   * Rewrites a damaged file, completes the migration, repeats a failed write, and tells the listener what peers have sent
-   * since the last review. The core normally has it already, but it ignores a message whose link
-   * has closed or whose sender it has just banned.
+   * Rewrites a damaged file, completes the migration, repeats a failed write, and tells the
+   * listener what peers have sent since the last review. The core normally has it already, but it
+   * ignores a message whose link has closed or whose sender it has just banned.
    *
    * @return whether further keys may have been removed since the last review
    */

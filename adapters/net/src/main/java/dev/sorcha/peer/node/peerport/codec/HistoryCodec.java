@@ -73,7 +73,10 @@ final class HistoryCodec {
   }
 
   static AskHistory encode(History.Ask frame) {
-    return AskHistory.newBuilder().setAfter(frame.after()).setQuery(LogCodec.encode(frame.query())).build();
+    return AskHistory.newBuilder()
+        .setAfter(frame.after())
+        .setQuery(LogCodec.encode(frame.query()))
+        .build();
   }
 
   static ByteString hashes(List<Announcement> entries) {

@@ -186,11 +186,11 @@ public final class MembershipClient {
   public AuthorityLocation locate() throws IOException, MembershipHandler.RefusedException {
     return ask(stub -> {
       var answer = stub.locate(LocateRequest.getDefaultInstance());
-        return new AuthorityLocation(
-            answer.getStatementsList(),
-            answer.getRemovalsList(),
-            address(answer.getAddress()),
-            answer.getRenews());
+      return new AuthorityLocation(
+          answer.getStatementsList(),
+          answer.getRemovalsList(),
+          address(answer.getAddress()),
+          answer.getRenews());
     });
   }
 

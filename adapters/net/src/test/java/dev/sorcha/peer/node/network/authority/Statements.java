@@ -30,7 +30,8 @@ public final class Statements implements FuzzTarget {
 
   public Statements() throws Exception {
     key = KeyFiles.newKey();
-    store = StatementStore.open("acme", OwnCertificate.issue(key.getPrivate()), Path.of("no-folder"));
+    store =
+        StatementStore.open("acme", OwnCertificate.issue(key.getPrivate()), Path.of("no-folder"));
   }
 
   @Override

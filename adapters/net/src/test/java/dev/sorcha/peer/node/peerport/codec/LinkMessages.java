@@ -70,21 +70,21 @@ public final class LinkMessages implements FuzzTarget {
         new Frame.History.Ask(
             7,
             new LogQuery(
-                    1,
-                    2,
-                    3,
-                    true,
-                    true,
-                    Optional.of(age),
-                    Optional.of(age),
-                    true,
-                    age,
-                    Instant.ofEpochMilli(8),
-                    Optional.of(
-                        new LeafQuery(
-                            9,
-                            List.of(new LeafQuery.Mark("all.*", new LogPosition(1, 2), true)),
-                            Optional.of(age))))));
+                1,
+                2,
+                3,
+                true,
+                true,
+                Optional.of(age),
+                Optional.of(age),
+                true,
+                age,
+                Instant.ofEpochMilli(8),
+                Optional.of(
+                    new LeafQuery(
+                        9,
+                        List.of(new LeafQuery.Mark("all.*", new LogPosition(1, 2), true)),
+                        Optional.of(age))))));
     PageDetails details =
         new PageDetails(
             1,

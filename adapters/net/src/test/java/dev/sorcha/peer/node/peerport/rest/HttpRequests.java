@@ -138,7 +138,6 @@ public final class HttpRequests implements FuzzTarget {
     return Stream.of(
             get(RestRoutes.LIST + "?maxPeers=7&requestingPeerId=" + PEER.hex()),
             get(RestRoutes.PING + "?peerId=node-7"),
-            get(RestRoutes.REMOVALS + "?digest=-5&from=100"),
             post(RestRoutes.STATEMENTS, "", "{\"after\":\"root\",\"signed\":[\"a.b\"]}"),
             get(RestRoutes.TRANSACTIONS + id),
             "GET "

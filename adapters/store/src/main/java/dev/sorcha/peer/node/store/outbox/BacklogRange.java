@@ -71,7 +71,9 @@ public record BacklogRange(
     return new BacklogGroup(holders, count, bytes, first, since);
   }
 
-  /** Reads all ranges by their first sequences. A database may lack the table until it is migrated. */
+  /**
+   * Reads all ranges by their first sequences. A database may lack the table until it is migrated.
+   */
   public static NavigableMap<Long, BacklogRange> readAll(Connection on) throws SQLException {
     NavigableMap<Long, BacklogRange> ranges = new TreeMap<>();
     if (Sql.number(on, "SELECT count(*) FROM pragma_table_info('backlog')") > 0) {

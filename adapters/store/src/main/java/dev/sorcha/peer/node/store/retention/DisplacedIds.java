@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * Keeps IDs that leave the log while an unfinished read of another log may still list them. The
  * core decides which ones and for how long, and thereby limits the table; see {@link IdHolds}.
  *
- * <p>A row's number is the position of its record. Migrated rows may be numbered
- * consecutively, which gives lower numbers.
+ * <p>A row's number is the position of its record. Migrated rows may be numbered consecutively,
+ * which gives lower numbers.
  */
 public final class DisplacedIds {
 

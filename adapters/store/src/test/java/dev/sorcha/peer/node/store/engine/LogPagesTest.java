@@ -86,7 +86,19 @@ final class LogPagesTest implements LogPages.Identity {
 
   private HistoryPage firstPage(OpenStore open) throws Exception {
     Optional<Duration> none = Optional.empty();
-    var query = new LogQuery(run(), 1, 0, true, false, none, none, false, Duration.ZERO, Instant.now(), Optional.empty());
+    var query =
+        new LogQuery(
+            run(),
+            1,
+            0,
+            true,
+            false,
+            none,
+            none,
+            false,
+            Duration.ZERO,
+            Instant.now(),
+            Optional.empty());
     CompletableFuture<Input> listed = new CompletableFuture<>();
     open.store
         .pages()

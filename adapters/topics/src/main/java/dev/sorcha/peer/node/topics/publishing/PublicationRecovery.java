@@ -27,9 +27,9 @@ import java.util.TreeMap;
 /**
  * Reads the keys and heads that the database lacks from the log's own envelopes, after a start.
  *
- * <p>Normally these are the envelopes since the last checkpoint. A migrated or damaged
- * database does not say what it lacks. Only the log's times are left then, and it reads the retry
- * window before the newest own envelope, or further back for {@link RetryWindow#MIN_KEYS} keys.
+ * <p>Normally these are the envelopes since the last checkpoint. A migrated or damaged database
+ * does not say what it lacks. Only the log's times are left then, and it reads the retry window
+ * before the newest own envelope, or further back for {@link RetryWindow#MIN_KEYS} keys.
  *
  * <p>The {@link KeyJournal} stands in for the newest envelopes if they are damaged. Older ones may
  * hold the only record of a key when the database is damaged too, so the recovery waits for a
