@@ -104,8 +104,7 @@ record ClientCertificate(KeyManagerFactory keys, Instant validFrom, Instant vali
               .formatted(file, keys.isEmpty() ? "no private key" : "several private keys"));
     }
     Pem.Block key = keys.getFirst();
-    if (key.label().startsWith("ENCRYPTED")
-        || key.headers().stream().anyMatch(header -> header.contains("ENCRYPTED"))) {
+    if (key.label().startsWith("ENCRYPTED") || key.headers().contains("ENCRYPTED")) {
       throw new ConfigException(
           KEY,
           "%s is encrypted ('openssl pkey -in %s -out plain.key' removes the password)"

@@ -1,7 +1,12 @@
 package dev.sorcha.peer.client.internal;
 
-import java.io.ByteArrayOutputStream;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -10,39 +15,49 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Splits a file of certificates, keys or revocation lists into its blocks. The readers of the JDK
- * and Bouncy Castle take a block that they do not recognise for a comment, and a skipped revocation
- * list admits a revoked peer. This one returns every block or refuses the file.
+ * Cuts a file of certificates, keys or revocation lists into blocks for the parsers of the JDK and
+ * Bouncy Castle. Given the whole file, they take a block that they do not recognise for a comment,
+ * and a skipped revocation list admits a revoked peer. This returns every block or refuses the
+ * file.
  *
  * <p>People concatenate such files, so each part may be DER, or PEM in UTF-8 or UTF-16. PEM is
- * ASCII, which reads the same in both once zeros and byte order marks are dropped. White space,
- * text between blocks, and blocks whose markers are both commented out are ignored.
+ * ASCII, which reads the same in both once zeros and byte order marks are dropped.
  */
 public final class Pem {
 
   /** The bytes of byte order marks and no-break spaces, and the upper half of ASCII in UTF-16. */
   private static final String INVISIBLE = "\0\u00ef\u00bb\u00bf\u00ff\u00fe\u00c2\u00a0";
 
-  private static final String DASHES = "-----";
-  private static final int MAX_MARKER_CHARS = 80;
-  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([\\w .#]{1,60})-----$");
-  private static final Pattern MARKER = Pattern.compile("-----(BEGIN|END) ([\\w .#]{1,60})-----$");
-  private static final Pattern HEADER = Pattern.compile("[\\w-]++:.*+");
+  /** A sequence's tag is the digit 0. No text goes on with a long length, a number or an ID. */
+  private static final Pattern DER = Pattern.compile("(0[^\0]){0,2}0([\u0080-\u0084]|[^\0][\2\6])");
 
-  private static final Pattern COMMENT = Pattern.compile("#|;|//");
-
-  /** A marker that follows a word, as in a note about the file. */
-  private static final Pattern MENTION =
-      Pattern.compile("\\b[A-Z]?[a-z]{1,20}[:,]? [\"'`]?" + MARKER.pattern());
-
-  /** A part of a marker, or the first line of an object in Base64. */
-  private static final Pattern REMAINS =
+  /** Finds what is not plain text. The first alternative that matches counts. */
+  private static final Pattern PART =
       Pattern.compile(
-          "^-----B(E|EG|EGI)?$|^-----BEGIN|(BEGIN|END) [A-Z0-9 ]{0,30}(CRL|CERTIFICATE|KEY|PKCS7)-"
-              + "|^M[A-I][A-Za-z0-9+/]{62}");
+          """
+          (?<ignored>
+              # A block or a marker that is commented out, or a marker in a sentence.
+              COMMENT -----BEGIN\\h(?<off>LABEL)----- (-?[^-])*+
+                (?<=COMMENT) -----END\\h\\k<off>-----
+            | COMMENT -----(BEGIN|END)\\hLABEL-----
+            | \\b[A-Z]?[a-z]{1,20}[:,]?\\h["'`]? -----(BEGIN|END)\\hLABEL----- (?!\\s*M))
+          | -----BEGIN\\h(?<label>LABEL)----- (?<headers>(\\s*+\\w[\\w-]*+:(-?[^-\\r\\n])*+)*+)
+              (?<content>[^-]*+) (?<end>-----END\\h\\k<label>-----)?
+          # What a damaged block leaves: part of a marker, its first Base64, or a name in DER.
+          | -----(BEGIN|END) | -----B(E|EG|EGI)?\\h*$
+          | (BEGIN|END)\\h[A-Z0-9\\h]{0,30}(CRL|CERTIFICATE|KEY|PKCS7)-
+          | (^|(?<=-----)) \\h*+ M[A-I][A-Za-z0-9+/]{62}
+          | \\x06\\x03U\\x04
+          """
+              .replace("COMMENT", "(^|(?<=-----))\\h{0,80}(\\#|;|//)[\\h\\#;/]{0,80}")
+              .replace("LABEL", "[\\w\\h.\\#]{1,60}"),
+          Pattern.COMMENTS | Pattern.MULTILINE);
 
-  /** Begins an attribute of an issuer's name in DER, and occurs in no text. */
-  private static final String BINARY_NAME = "\6\3U\4";
+  /** The decoder would skip other characters. */
+  private static final Pattern BASE64 = Pattern.compile("\\s*+[A-Za-z0-9+/\\s]++[=\\s]*+");
+
+  /** The length of an element that two zeros end, as in some PKCS #7 and PFX files. */
+  private static final int INDEFINITE = 0x80;
 
   /**
    * One object of a file.
@@ -52,25 +67,24 @@ public final class Pem {
    * @param name names the block and its place in messages
    */
   @SuppressWarnings("ArrayRecordComponent") // Nobody changes or compares it.
-  public record Block(String label, List<String> headers, byte[] der, String name) {
+  public record Block(String label, String headers, byte[] der, String name) {
 
     /** Returns the block in the strict form that every library reads. */
     public String text() {
-      List<String> lines = new ArrayList<>();
-      lines.add("-----BEGIN " + label + DASHES);
-      lines.addAll(headers);
-      lines.add(Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der));
-      lines.add("-----END " + label + DASHES + "\n");
-      return String.join("\n", lines);
+      return "-----BEGIN %s-----%s\n%s\n-----END %1$s-----\n"
+          .formatted(label, headers, Base64.getMimeEncoder().encodeToString(der));
     }
   }
 
-  private final byte[] file;
-  private int at;
+  private final List<Block> blocks = new ArrayList<>();
+
+  /** The visible characters since the last DER object. */
+  private final StringBuilder text;
+
   private int line = 1;
 
-  private Pem(byte[] file) {
-    this.file = file;
+  private Pem(int capacity) {
+    text = new StringBuilder(capacity);
   }
 
   /**
@@ -79,140 +93,96 @@ public final class Pem {
    * @throws IOException with the place and the cause, but never with content, which may be a key
    */
   public static List<Block> blocks(byte[] file) throws IOException {
-    return new Pem(file).readAll();
-  }
-
-  private List<Block> readAll() throws IOException {
-    List<Block> blocks = new ArrayList<>();
-    while (skipBlanks()) {
-      if (DerBounds.beginsAt(file, at)) {
-        blocks.add(readDer());
-        continue;
-      }
-      int firstLine = line;
-      String text = readText();
-      Matcher begin = BEGIN.matcher(text);
-      boolean isBegin = begin.find();
-      boolean isComment = COMMENT.matcher(text).lookingAt();
-      boolean isMention = MENTION.matcher(text).find();
-      String outside = isBegin || isMention ? MARKER.matcher(text).replaceFirst("") : text;
-      if (outside.contains(BINARY_NAME) || (!isComment && REMAINS.matcher(outside).find())) {
-        throw new IOException(
-            "line " + firstLine + " belongs to a block without a valid -----BEGIN line");
-      }
-      if (!isBegin) {
-        continue;
-      }
-      if (isComment && COMMENT.matcher(outside).replaceAll("").isBlank()) {
-        skipToCommentedEnd(begin.group(1));
-      } else if ((!isComment && !isMention) || isAtBase64()) {
-        blocks.add(readBlock(begin.group(1), firstLine));
-      }
-    }
-    return blocks;
-  }
-
-  /**
-   * Whether a block's content follows, because text lacked its line end and the next file began in
-   * it. A sequence in Base64 begins with M.
-   */
-  private boolean isAtBase64() {
-    return skipBlanks() && file[at] == 'M';
-  }
-
-  /** Skips the rest of a block if its end is commented out too, and otherwise nothing. */
-  private void skipToCommentedEnd(String label) {
-    int start = at;
-    int startLine = line;
-    String text = "";
-    while (!text.contains(DASHES) && skipBlanks()) {
-      text = readText();
-    }
-    if (!COMMENT.matcher(text).lookingAt() || !text.endsWith("-----END " + label + DASHES)) {
-      at = start;
-      line = startLine;
-    }
-  }
-
-  private Block readDer() throws IOException {
-    int start = at;
-    String name = "the DER object at byte " + start;
-    at = DerBounds.end(file, start).orElseThrow(() -> new IOException(name + " is incomplete"));
-    byte[] der = at - start == file.length ? file : Arrays.copyOfRange(file, start, at);
-    return new Block("", List.of(), der, name);
-  }
-
-  private Block readBlock(String label, int firstLine) throws IOException {
-    String name = "the " + label + " block at line " + firstLine;
-    String end = "-----END " + label + DASHES;
-    List<String> headers = new ArrayList<>();
-    ByteArrayOutputStream der = new ByteArrayOutputStream();
-    String undecoded = "";
-    while (skipBlanks()) {
-      String text = readText();
-      if (text.endsWith(end)) {
-        der.writeBytes(decode(undecoded + withoutSpaces(text.replace(end, "")), name));
-        if (der.size() == 0) {
-          throw new IOException(name + " is empty");
-        }
-        return new Block(label, List.copyOf(headers), der.toByteArray(), name);
-      } else if (text.contains(DASHES)) {
-        break;
-      } else if (HEADER.matcher(text).matches()) {
-        headers.add(text);
+    Pem pem = new Pem(beginsDer(file, 0) ? 0 : file.length);
+    ByteBuffer in = ByteBuffer.wrap(file);
+    while (in.hasRemaining()) {
+      int at = in.position();
+      if (file[at] == '0' && pem.isAfterSpaceOrMarker() && beginsDer(file, at)) {
+        pem.cutText();
+        pem.cutDer(file, in);
       } else {
-        // Each line is decoded at once, because copies of a list of 20 MiB would fill a small heap.
-        String base64 = undecoded + withoutSpaces(text);
-        int complete = base64.length() / 4 * 4;
-        der.writeBytes(decode(base64.substring(0, complete), name));
-        undecoded = base64.substring(complete);
+        char next = (char) (in.get() & 0xff);
+        if (INVISIBLE.indexOf(next) < 0) {
+          pem.text.append(next);
+        }
       }
     }
-    throw new IOException(name + " has no " + end + " line");
+    pem.cutText();
+    return pem.blocks;
   }
 
-  private static String withoutSpaces(String text) {
-    return text.replace(" ", "").replace("\t", "");
+  private boolean isAfterSpaceOrMarker() {
+    return text.isEmpty() || "\n\r\t -".indexOf(text.charAt(text.length() - 1)) >= 0;
   }
 
-  private static byte[] decode(String base64, String name) throws IOException {
+  private static boolean beginsDer(byte[] file, int at) {
+    return DER.matcher(new String(file, at, Math.min(8, file.length - at), ISO_8859_1)).lookingAt();
+  }
+
+  private void cutDer(byte[] file, ByteBuffer in) throws IOException {
+    int start = in.position();
+    String name = "the DER object at byte " + start;
     try {
-      return Base64.getDecoder().decode(base64);
-    } catch (IllegalArgumentException invalid) {
-      throw new IOException(name + " is not valid Base64", invalid);
+      int open = 0;
+      do {
+        int tag = in.get();
+        int length = in.get() & 0xff;
+        if (length == INDEFINITE) {
+          open++;
+        } else if (tag == 0) {
+          open--;
+        } else {
+          if (length > INDEFINITE) {
+            byte[] digits = new byte[length - INDEFINITE];
+            in.get(digits);
+            length = new BigInteger(1, digits).intValueExact();
+          }
+          in.position(Math.addExact(in.position(), length));
+        }
+      } while (open > 0);
+    } catch (BufferUnderflowException | IllegalArgumentException | ArithmeticException beyondEnd) {
+      throw new IOException(name + " is incomplete", beyondEnd);
     }
+    int end = in.position();
+    byte[] der = end - start == file.length ? file : Arrays.copyOfRange(file, start, end);
+    blocks.add(new Block("", "", der, name));
   }
 
-  /** Moves to the next visible byte, and returns whether there is one. */
-  private boolean skipBlanks() {
-    for (; at < file.length; at++) {
-      char next = (char) (file[at] & 0xff);
-      if (next == '\n') {
-        line++;
-      } else if (!Character.isWhitespace(next) && INVISIBLE.indexOf(next) < 0) {
-        return true;
+  private void cutText() throws IOException {
+    int counted = 0;
+    for (Matcher part = PART.matcher(text); part.find(); counted = part.start()) {
+      countLines(counted, part.start());
+      if (part.group("label") != null) {
+        blocks.add(block(part));
+      } else if (part.start("ignored") < 0) {
+        throw new IOException(
+            "line " + line + " belongs to a block without a valid -----BEGIN line");
       }
     }
-    return false;
+    countLines(counted, text.length());
+    text.setLength(0);
   }
 
-  /** Reads to the end of the line or of a marker, because the next file may follow that at once. */
-  private String readText() {
-    StringBuilder text = new StringBuilder();
-    while (at < file.length && file[at] != '\n' && file[at] != '\r') {
-      char next = (char) (file[at++] & 0xff);
-      if (INVISIBLE.indexOf(next) < 0) {
-        text.append(next);
-      }
-      if (next == '-' && endsWithMarker(text)) {
-        break;
-      }
+  private void countLines(int from, int to) {
+    line += (int) CharBuffer.wrap(text, from, to).chars().filter(next -> next == '\n').count();
+  }
+
+  private Block block(Matcher part) throws IOException {
+    String label = part.group("label");
+    String name = "the " + label + " block at line " + line;
+    if (part.group("end") == null) {
+      throw new IOException(name + " has no -----END " + label + "----- line");
     }
-    return text.toString().strip();
-  }
-
-  private static boolean endsWithMarker(StringBuilder text) {
-    String tail = text.substring(Math.max(0, text.length() - MAX_MARKER_CHARS));
-    return MARKER.matcher(tail).find();
+    // A view, because copies of a list of 20 MiB would fill a small heap.
+    CharBuffer content = CharBuffer.wrap(text, part.start("content"), part.end("content"));
+    try {
+      if (BASE64.matcher(content).matches()) {
+        byte[] der = Base64.getMimeDecoder().decode(ISO_8859_1.encode(content)).array();
+        return new Block(label, part.group("headers"), der, name);
+      }
+    } catch (IllegalArgumentException wrongLength) {
+      // It is reported like a wrong character.
+    }
+    throw new IOException(name + " is not valid Base64");
   }
 }

@@ -207,6 +207,7 @@ final class SavedFilesTest {
             emptyList.replaceAll("(?m)^", "// "),
             emptyList.replaceAll("(?m)^-", "#-"))) {
       assertThat(RevocationList.parseAll(utf8(disabled + revoking))).hasSize(1);
+      assertThat(RevocationList.parseAll(utf8(revoking.strip() + disabled))).hasSize(1);
       assertThat(refusesLaptop(lists(save(utf8(disabled + revoking))))).isTrue();
     }
   }
