@@ -561,6 +561,12 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
         </plugin>
+        <!-- Puts a renamed copy of Jackson's parser into the client's jar. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
         <!-- Lays out the run-time class path and fetches the formatter. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

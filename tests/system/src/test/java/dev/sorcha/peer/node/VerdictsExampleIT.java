@@ -182,7 +182,7 @@ final class VerdictsExampleIT {
   private static String libraries() throws Exception {
     Path sqlite =
         Path.of(org.sqlite.JDBC.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    return Checkout.file("client/target/sorcha-peer-client-" + Checkout.version() + ".jar")
+    return Checkout.file("client/target/shaded/sorcha-peer-client.jar")
         + File.pathSeparator
         + sqlite;
   }
