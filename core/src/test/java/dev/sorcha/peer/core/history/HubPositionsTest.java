@@ -53,20 +53,6 @@ final class HubPositionsTest {
   }
 
   @Test
-  void pagesOfVersion030DoNotAdvanceAReturnedPattern() {
-    granted = List.of("news");
-    positions.onPage(OLDER, page(Optional.empty()), STARTED);
-    granted = BOTH;
-    positions.onPage(OLDER, page(Optional.empty()), STARTED);
-    read(OLDER, STARTED);
-
-    assertThat(positions.onPatterns(OLDER, BOTH, at(30))).isTrue();
-    assertThat(query(OLDER).marks())
-        .extracting(LeafQuery.Mark::position)
-        .containsExactly(at(10), at(30));
-  }
-
-  @Test
   void onlyALaterReadOfAnOlderHubThatIsUpToDateRefutesADoubt() {
     query(YOUNGER);
     var scope = LeafScope.of(BOTH).with(new LeafScope.Doubt(DOUBT.id(), Duration.ZERO));

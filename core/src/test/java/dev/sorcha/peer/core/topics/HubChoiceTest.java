@@ -105,7 +105,7 @@ final class HubChoiceTest {
   }
 
   @Test
-  void earlierReleaseIsBetterOnlyThanAHubThatHasStopped() {
+  void hubThatReportsNothingIsBetterOnlyThanAHubThatHasStopped() {
     running.put(FIRST, Optional.of(CUT_OFF));
     running.put(SECOND, Optional.empty());
     pass(10_000);

@@ -10,11 +10,9 @@ import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.node.network.Issuer.RefusedException;
 import dev.sorcha.peer.node.network.VirtualNetwork.Node;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -170,15 +168,13 @@ final class TakeOverTest {
   }
 
   @Test
-  void removalOfAFormerAuthorityLeadsEarlierReleasesToThePresentOne() throws Exception {
+  void formerAuthorityCanBeRemoved() throws Exception {
     Node lab = first.admit("lab");
     exchange(first, lab);
     lab.takeOver(key());
 
-    String signed = lab.issuer().remove("first", "disk lost").signed();
+    lab.issuer().remove("first", "disk lost");
 
-    byte[] text = Base64.getUrlDecoder().decode(signed.substring(0, signed.indexOf('.')));
-    assertThat(new String(text, StandardCharsets.UTF_8)).endsWith("\nreplaced by " + lab.id());
     Removal read = lab.start().roster().memberRemovalOf(first.id()).orElseThrow();
     assertThat(List.of(read.name(), read.reason())).containsExactly("first", "disk lost");
     assertThat(lab.presentNames()).containsExactly("lab");

@@ -157,7 +157,7 @@ final class HoleJudgeTest {
   }
 
   @Test
-  void earlierReleaseAmongTheNeighboursStartsNoTimerWhileTheOriginAnswers() throws Exception {
+  void neighbourThatCannotBeAskedStartsNoTimerWhileTheOriginAnswers() throws Exception {
     node.around =
         new Neighbourhood(true, true, true, false, Set.of(MILL.id()), Set.of(HUB), Set.of());
     node.arrive("1:3");

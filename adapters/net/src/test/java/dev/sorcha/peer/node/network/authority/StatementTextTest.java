@@ -13,7 +13,18 @@ import org.junit.jupiter.api.Test;
 final class StatementTextTest {
 
   @Test
-  void urlsOfTheAuthorityStayOutOfTheFieldThatOlderNodesRead() {
+  void storedRemovalThatNamesTheNextAuthorityKeepsItsNameAndReason() {
+    String text =
+        "sorcha-removal 1\nacme\n%s\nfirst disk lost\n2026-03-01T10:00:01Z\nreplaced by %s"
+            .formatted("a".repeat(64), "b".repeat(64));
+
+    var removal = Removals.parse("acme", text, "signed").orElseThrow();
+
+    assertThat(List.of(removal.name(), removal.reason())).containsExactly("first", "disk lost");
+  }
+
+  @Test
+  void urlsOfTheAuthorityHaveAFieldOfTheirOwn() {
     List<PeerAddress> addresses =
         List.of(PeerAddress.parse("wss://hub/peer"), PeerAddress.parse("hub:5001"));
     Claim claim =

@@ -112,18 +112,18 @@ final class CompactFramesTest {
   }
 
   @Test
-  void earlierReleaseGetsWholeHashesAndSingleBodies() throws Exception {
-    CompactFrames toReleased = new CompactFrames(codec);
-    toReleased.read(hello(), PEER);
-    sendUnchanged(leaf, announcement, toReleased);
+  void peerWithoutCompactFramesGetsWholeHashesAndSingleBodies() throws Exception {
+    CompactFrames plain = new CompactFrames(codec);
+    plain.read(hello(), PEER);
+    sendUnchanged(leaf, announcement, plain);
     // The codec keeps the last push for the next peer.
     var _ = hub.encode(push);
 
-    assertThat(responses).noneMatch(toReleased::gather);
+    assertThat(responses).noneMatch(plain::gather);
     for (Frame frame :
         List.of(push, new Frame.Get(ids), responses.getFirst(), new Frame.Stored(ids))) {
       lineInHex.setLength(0);
-      sendUnchanged(toReleased, frame, leaf);
+      sendUnchanged(plain, frame, leaf);
       assertThat(crossings(ids.getFirst())).isOne();
     }
   }

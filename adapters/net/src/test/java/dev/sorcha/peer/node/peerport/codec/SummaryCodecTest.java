@@ -136,7 +136,7 @@ final class SummaryCodecTest {
   }
 
   @Test
-  void trafficOfAnEarlierReleaseIsUnknownAndStaysSoWhenPassedOn() throws Exception {
+  void unreportedTrafficStaysUnknownWhenPassedOn() throws Exception {
     LinkFrame earlier =
         LinkFrame.newBuilder().setSummaries(Summaries.newBuilder().addSummaries(summary())).build();
     LinkFrame.Builder passedOn = LinkFrame.newBuilder();

@@ -46,7 +46,7 @@ final class MessageMarksTest {
 
   /** Stored idempotency keys have fingerprints of that version. */
   @Test
-  void messageWithoutMarksKeepsTheFingerprintOfVersion040() {
+  void messageWithoutMarksKeepsItsStoredFingerprint() {
     assertThat(batch(MessageMarks.NONE).releasedFingerprint()).isEqualTo(0x05ab266c044c4a4aL);
   }
 
