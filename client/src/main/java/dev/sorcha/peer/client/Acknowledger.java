@@ -25,7 +25,7 @@ final class Acknowledger {
 
   private static final Logger LOG = System.getLogger(PeerClient.class.getName());
 
-  private final Transport transport;
+  private final NodeCalls calls;
   private final Retrier retrier;
   private final String name;
   private final boolean shared;
@@ -53,14 +53,14 @@ final class Acknowledger {
     }
   }
 
-  Acknowledger(Transport transport, Retrier retrier, String name, boolean shared) {
-    this(transport, retrier, name, shared, MIN_INTERVAL);
+  Acknowledger(NodeCalls calls, Retrier retrier, String name, boolean shared) {
+    this(calls, retrier, name, shared, MIN_INTERVAL);
   }
 
   Acknowledger(
-      Transport transport, Retrier retrier, String name, boolean shared, Duration minInterval) {
+      NodeCalls calls, Retrier retrier, String name, boolean shared, Duration minInterval) {
     this.minInterval = minInterval;
-    this.transport = transport;
+    this.calls = calls;
     this.retrier = retrier;
     this.name = name;
     this.shared = shared;
@@ -145,11 +145,11 @@ final class Acknowledger {
 
   private CompletableFuture<?> request(Batch batch) {
     if (shared) {
-      return transport.acknowledgeEach(name, List.copyOf(batch.sequences), batch.rewoundAt);
+      return calls.acknowledgeEach(name, List.copyOf(batch.sequences), batch.rewoundAt);
     }
     return CompletableFuture.allOf(
         Stream.concat(batch.retries.stream(), batch.sequences.stream())
-            .map(sequence -> transport.acknowledge(name, sequence, batch.rewoundAt))
+            .map(sequence -> calls.acknowledge(name, sequence, batch.rewoundAt))
             .toArray(CompletableFuture<?>[]::new));
   }
 

@@ -20,16 +20,16 @@ final class BulkEncoder {
 
   private BulkEncoder() {}
 
-  static byte[] encode(List<Transport.Batch> batches) {
+  static byte[] encode(List<NodeCalls.Batch> batches) {
     BulkEncoder encoder = new BulkEncoder();
     batches.forEach(encoder::writeBatch);
     return encoder.out.toByteArray();
   }
 
-  private void writeBatch(Transport.Batch batch) {
+  private void writeBatch(NodeCalls.Batch batch) {
     writeText(batch.topic());
     writeShort(batch.groups().size());
-    for (Transport.Group group : batch.groups()) {
+    for (NodeCalls.Group group : batch.groups()) {
       writeText(group.key());
       writeShort(group.messages().size());
       group.messages().forEach(this::writeMessage);

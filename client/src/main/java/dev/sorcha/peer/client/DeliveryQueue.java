@@ -65,7 +65,7 @@ final class DeliveryQueue {
     }
   }
 
-  DeliveryQueue(Transport.Query query) {
+  DeliveryQueue(NodeCalls.Query query) {
     this.shared = query.isShared();
     this.ackTimeoutNanos = query.ackTimeout().toNanos();
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives deliveries to one subscriber, as many as it asks for, on a thread of its own. */
 final class DeliverySubscription implements Flow.Subscription, Runnable {
 
-  private final Transport.Source source;
+  private final NodeCalls.Source source;
   private final Flow.Subscriber<? super Delivery> subscriber;
 
   private long demand;
@@ -19,7 +19,7 @@ final class DeliverySubscription implements Flow.Subscription, Runnable {
   /** The thread that is in {@code onNext}; null between deliveries. */
   private @Nullable Thread handler;
 
-  DeliverySubscription(Transport.Source source, Flow.Subscriber<? super Delivery> subscriber) {
+  DeliverySubscription(NodeCalls.Source source, Flow.Subscriber<? super Delivery> subscriber) {
     this.source = source;
     this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
   }

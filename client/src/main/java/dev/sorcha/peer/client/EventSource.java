@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reads deliveries from the node's event stream, which follows the window of a named subscriber,
  * and their bytes beside it.
  */
-final class EventSource implements Transport.Source {
+final class EventSource implements NodeCalls.Source {
 
   private static final Logger LOG = System.getLogger(PeerClient.class.getName());
 

@@ -53,11 +53,11 @@ final class HttpTopics {
     return api.post(path, body, headers).thenApply(Json::members).thenApply(HttpTopics::receiptOf);
   }
 
-  /** See {@link Transport#publishAll}. */
-  CompletableFuture<List<Transport.Outcome>> publishAll(
-      List<Transport.Batch> batches,
+  /** See {@link NodeCalls#publishAll}. */
+  CompletableFuture<List<NodeCalls.Outcome>> publishAll(
+      List<NodeCalls.Batch> batches,
       Wait wait,
-      java.util.function.Consumer<List<Transport.Outcome>> onStored) {
+      java.util.function.Consumer<List<NodeCalls.Outcome>> onStored) {
     boolean waits = wait.nodes() > 1;
     CompletableFuture<String> firstLine = new CompletableFuture<>();
     if (waits) {
@@ -69,7 +69,7 @@ final class HttpTopics {
             text -> outcomesOf(text.lines().skip(waits ? 1 : 0).findFirst().orElse(""), batches));
   }
 
-  private static List<Transport.Outcome> outcomesOf(String line, List<Transport.Batch> batches) {
+  private static List<NodeCalls.Outcome> outcomesOf(String line, List<NodeCalls.Batch> batches) {
     List<?> topics = Json.list(Json.object(line), "topics");
     requireValid(topics.size() == batches.size());
     return IntStream.range(0, topics.size())
@@ -77,7 +77,7 @@ final class HttpTopics {
         .toList();
   }
 
-  private static Transport.Outcome outcomeOf(Map<?, ?> json, Transport.Batch batch) {
+  private static NodeCalls.Outcome outcomeOf(Map<?, ?> json, NodeCalls.Batch batch) {
     int sent = batch.groups().stream().mapToInt(group -> group.messages().size()).sum();
     List<PublishReceipt> receipts = new ArrayList<>(sent);
     for (Object run : Json.list(json, "published")) {
@@ -85,7 +85,7 @@ final class HttpTopics {
       requireValid(count <= sent - receipts.size());
       receipts.addAll(receiptOf(Json.members(run)).run(count));
     }
-    return new Transport.Outcome(
+    return new NodeCalls.Outcome(
         receipts,
         receipts.size() == sent ? Optional.empty() : Optional.of(refusalOf(json).exception()));
   }

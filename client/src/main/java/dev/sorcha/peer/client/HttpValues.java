@@ -56,7 +56,7 @@ final class HttpValues {
         });
   }
 
-  /** See {@link Transport#readValues}. */
+  /** See {@link NodeCalls#readValues}. */
   CompletableFuture<ValueTable> read(String topic, String origin, String key) {
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     add("origin", origin, query);
@@ -69,8 +69,8 @@ final class HttpValues {
         });
   }
 
-  /** See {@link Transport#watchValues}. */
-  CompletableFuture<Optional<Transport.TableUpdate>> watch(
+  /** See {@link NodeCalls#watchValues}. */
+  CompletableFuture<Optional<NodeCalls.TableUpdate>> watch(
       String topic, String origin, Optional<ValueTable> seen) {
     StringJoiner query = new StringJoiner("&", "?", "");
     add("origin", origin, query);
@@ -101,11 +101,11 @@ final class HttpValues {
     return result;
   }
 
-  private static Transport.TableUpdate updateOf(Map<?, ?> json, Optional<ValueTable> seen) {
+  private static NodeCalls.TableUpdate updateOf(Map<?, ?> json, Optional<ValueTable> seen) {
     Object base = json.get("base");
     requireValid(base == null || seen.filter(it -> it.etag().equals(base)).isPresent());
     List<?> deleted = json.get("deleted") instanceof List<?> keys ? keys : List.of();
-    return new Transport.TableUpdate(
+    return new NodeCalls.TableUpdate(
         tableOf(json), base == null, deleted.stream().map(String::valueOf).toList());
   }
 

@@ -27,7 +27,7 @@ public final class NamedSubscriber {
   private static final int MAX_REASON = 200;
 
   private final PeerClient client;
-  private final Transport.Query query;
+  private final NodeCalls.Query query;
   private final FailurePolicy policy;
 
   /** Whether {@link #accepting} has overridden what {@link #onGap} implies. */
@@ -39,7 +39,7 @@ public final class NamedSubscriber {
   NamedSubscriber(PeerClient client, String name) {
     this(
         client,
-        new Transport.Query(Optional.of(name), -1, "", 0, Duration.ZERO),
+        new NodeCalls.Query(Optional.of(name), -1, "", 0, Duration.ZERO),
         FailurePolicy.retryForever(),
         gap -> {},
         NamedSubscriber::reportUncaught,
@@ -48,7 +48,7 @@ public final class NamedSubscriber {
 
   private NamedSubscriber(
       PeerClient client,
-      Transport.Query query,
+      NodeCalls.Query query,
       FailurePolicy policy,
       java.util.function.Consumer<? super Gap> gapListener,
       java.util.function.Consumer<? super Throwable> errorListener,
@@ -90,7 +90,7 @@ public final class NamedSubscriber {
       throw new IllegalArgumentException(
           "ackTimeout: " + ackTimeout + " (expected: 1 second to 1 hour)");
     }
-    Transport.Query shared = query.shared(prefetch, Duration.ofSeconds(ackTimeout.toSeconds()));
+    NodeCalls.Query shared = query.shared(prefetch, Duration.ofSeconds(ackTimeout.toSeconds()));
     return new NamedSubscriber(client, shared, policy, gapListener, errorListener, isAcceptChosen);
   }
 
@@ -115,7 +115,7 @@ public final class NamedSubscriber {
   public NamedSubscriber startAtNewest() {
     return new NamedSubscriber(
         client,
-        query.startingAfter(Transport.Query.NEWEST, ""),
+        query.startingAfter(NodeCalls.Query.NEWEST, ""),
         policy,
         gapListener,
         errorListener,
@@ -194,7 +194,7 @@ public final class NamedSubscriber {
     return query.terms().accepted().contains(kind);
   }
 
-  private NamedSubscriber with(Transport.Terms terms) {
+  private NamedSubscriber with(NodeCalls.Terms terms) {
     return new NamedSubscriber(
         client, query.with(terms), policy, gapListener, errorListener, isAcceptChosen);
   }

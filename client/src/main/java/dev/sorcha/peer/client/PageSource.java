@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Reads deliveries after a cursor, with their bytes, one page after the other. */
-final class PageSource implements Transport.Source {
+final class PageSource implements NodeCalls.Source {
 
   /** Transactions in an answer. It also ends at 1 MiB. */
   static final int MAX = 1_024;

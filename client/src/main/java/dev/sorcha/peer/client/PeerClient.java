@@ -36,7 +36,7 @@ public final class PeerClient implements Peer {
   /** The time for the work that is under way when a client or a consumer closes. */
   static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Transport transport;
+  private final NodeCalls calls;
   private final Retrier retrier;
   private final SubmissionBatcher submissions;
   private final PublishBatcher publications;
@@ -49,11 +49,11 @@ public final class PeerClient implements Peer {
 
   private record AcknowledgerKey(String name, boolean shared) {}
 
-  PeerClient(Transport transport, Retrier retrier) {
-    this.transport = transport;
+  PeerClient(NodeCalls calls, Retrier retrier) {
+    this.calls = calls;
     this.retrier = retrier;
-    this.submissions = new SubmissionBatcher(transport, retrier);
-    this.publications = new PublishBatcher(transport, retrier);
+    this.submissions = new SubmissionBatcher(calls, retrier);
+    this.publications = new PublishBatcher(calls, retrier);
   }
 
   /** Returns a builder. It needs an address and a token, or the node's data folder. */
@@ -82,12 +82,12 @@ public final class PeerClient implements Peer {
 
   @Override
   public CompletionStage<Optional<byte[]>> find(String hash) {
-    return retrier.retried(() -> emptyIfNotFound(transport.find(hash)));
+    return retrier.retried(() -> emptyIfNotFound(calls.find(hash)));
   }
 
   @Override
   public CompletionStage<Optional<TransactionStatus>> status(String hash) {
-    return retrier.retried(() -> emptyIfNotFound(transport.status(hash)));
+    return retrier.retried(() -> emptyIfNotFound(calls.status(hash)));
   }
 
   private static <T> CompletableFuture<Optional<T>> emptyIfNotFound(CompletableFuture<T> call) {
@@ -119,7 +119,7 @@ public final class PeerClient implements Peer {
   @Override
   public Flow.Publisher<Delivery> deliveriesWithEnvelopesAfter(long cursor) {
     return publisher(
-        queryAfter(cursor, "").with(Transport.Terms.DEFAULT.withEnvelopes(true)), gap -> {});
+        queryAfter(cursor, "").with(NodeCalls.Terms.DEFAULT.withEnvelopes(true)), gap -> {});
   }
 
   @Override
@@ -134,7 +134,7 @@ public final class PeerClient implements Peer {
 
   @Override
   public CompletionStage<List<TopicStatistics>> topics() {
-    return retrier.retried(transport::topics);
+    return retrier.retried(calls::topics);
   }
 
   @Override
@@ -142,17 +142,17 @@ public final class PeerClient implements Peer {
     if (limit < 1) {
       throw new IllegalArgumentException("limit: " + limit + " (expected: at least 1)");
     }
-    return retrier.retried(() -> transport.topicPage(patterns, after, limit));
+    return retrier.retried(() -> calls.topicPage(patterns, after, limit));
   }
 
   @Override
   public Values values(String topic) {
-    return new Values(this, transport, retrier, topic, "");
+    return new Values(this, calls, retrier, topic, "");
   }
 
   @Override
   public Values values(String topic, String origin) {
-    return new Values(this, transport, retrier, topic, Signers.requireOrigin(origin));
+    return new Values(this, calls, retrier, topic, Signers.requireOrigin(origin));
   }
 
   CompletionStage<PublishReceipt> publish(
@@ -166,69 +166,69 @@ public final class PeerClient implements Peer {
 
   CompletionStage<Void> reject(String name, long position, String reason, boolean countsExcess) {
     return retrier.retried(
-        () -> transport.reject(name, position, reason, countsExcess).thenRun(() -> {}));
+        () -> calls.reject(name, position, reason, countsExcess).thenRun(() -> {}));
   }
 
   CompletionStage<Void> countExpired(String name, long position) {
-    return retrier.retried(() -> transport.countExpired(name, position).thenRun(() -> {}));
+    return retrier.retried(() -> calls.countExpired(name, position).thenRun(() -> {}));
   }
 
   @Override
   public CompletionStage<List<SubscriberStatus>> subscribers() {
-    return retrier.retried(transport::subscribers);
+    return retrier.retried(calls::subscribers);
   }
 
   @Override
   public CompletionStage<Void> removeSubscriber(String name) {
     String valid = requireName(name);
-    return retrier.retried(() -> transport.removeSubscriber(valid).thenRun(() -> {}));
+    return retrier.retried(() -> calls.removeSubscriber(valid).thenRun(() -> {}));
   }
 
   @Override
   public CompletionStage<Optional<RemovedSubscriber>> removeSubscriberWithReport(String name) {
     String valid = requireName(name);
-    return retrier.retried(() -> transport.removeSubscriberWithReport(valid));
+    return retrier.retried(() -> calls.removeSubscriberWithReport(valid));
   }
 
   @Override
   public CompletionStage<List<DeadLetterEntry>> deadLetters(long after) {
-    return retrier.retried(() -> transport.deadLetters(after));
+    return retrier.retried(() -> calls.deadLetters(after));
   }
 
   @Override
   public CompletionStage<Boolean> retryDeadLetter(String hash) {
-    return retrier.retried(() -> transport.retryDeadLetter(hash));
+    return retrier.retried(() -> calls.retryDeadLetter(hash));
   }
 
   @Override
   public CompletionStage<Boolean> discardDeadLetter(String hash) {
-    return retrier.retried(() -> transport.discardDeadLetter(hash));
+    return retrier.retried(() -> calls.discardDeadLetter(hash));
   }
 
   @Override
   public CompletionStage<Health> health() {
-    return retrier.once(transport::health);
+    return retrier.once(calls::health);
   }
 
   CompletionStage<Void> judge(String hash, Verdict verdict) {
-    return retrier.retried(() -> transport.judge(hash, verdict).thenRun(() -> {}));
+    return retrier.retried(() -> calls.judge(hash, verdict).thenRun(() -> {}));
   }
 
   CompletionStage<Void> giveUp(String hash, Verdict verdict) {
-    return retrier.retried(() -> transport.giveUp(hash, verdict).thenRun(() -> {}));
+    return retrier.retried(() -> calls.giveUp(hash, verdict).thenRun(() -> {}));
   }
 
   CompletableFuture<?> release(String name, long sequence, Duration delay) {
-    return retrier.once(() -> transport.release(name, sequence, delay));
+    return retrier.once(() -> calls.release(name, sequence, delay));
   }
 
   CompletableFuture<Boolean> extend(String name, long sequence) {
-    return retrier.once(() -> transport.extend(name, sequence));
+    return retrier.once(() -> calls.extend(name, sequence));
   }
 
   CompletionStage<Void> changeTopics(String name, String topics, boolean withStrangers) {
     CompletableFuture<Object> response =
-        retrier.retried(() -> transport.changeTopics(name, topics, withStrangers));
+        retrier.retried(() -> calls.changeTopics(name, topics, withStrangers));
     return response
         .<Void>handle((changed, failure) -> {
           if (failure != null
@@ -241,7 +241,7 @@ public final class PeerClient implements Peer {
   }
 
   CompletableFuture<Boolean> reportFailure(String name, long sequence, String error) {
-    return retrier.once(() -> transport.reportFailure(name, sequence, error));
+    return retrier.once(() -> calls.reportFailure(name, sequence, error));
   }
 
   private static String requireName(String name) {
@@ -262,12 +262,12 @@ public final class PeerClient implements Peer {
   Acknowledger acknowledger(String name, boolean shared) {
     return acknowledgers.computeIfAbsent(
         new AcknowledgerKey(name, shared),
-        key -> new Acknowledger(transport, retrier, key.name(), key.shared()));
+        key -> new Acknowledger(calls, retrier, key.name(), key.shared()));
   }
 
-  ResumingSource source(Transport.Query query) {
+  ResumingSource source(NodeCalls.Query query) {
     return new ResumingSource(
-        transport,
+        calls,
         query,
         sequence ->
             query
@@ -301,13 +301,13 @@ public final class PeerClient implements Peer {
     return publisher(queryAfter(cursor, hash), gap -> {});
   }
 
-  private static Transport.Query queryAfter(long cursor, String hash) {
-    return new Transport.Query(Optional.empty(), requireCursor(cursor), hash, 0, Duration.ZERO);
+  private static NodeCalls.Query queryAfter(long cursor, String hash) {
+    return new NodeCalls.Query(Optional.empty(), requireCursor(cursor), hash, 0, Duration.ZERO);
   }
 
   /** Each subscription reads for itself. */
   Flow.Publisher<Delivery> publisher(
-      Transport.Query query, java.util.function.Consumer<? super Gap> onGap) {
+      NodeCalls.Query query, java.util.function.Consumer<? super Gap> onGap) {
     return subscriber -> {
       ResumingSource source = source(query);
       source.onGap(gap -> {
@@ -360,7 +360,7 @@ public final class PeerClient implements Peer {
     retrier.unsent().report("the client is closing");
     submissions.abandon();
     retrier.close();
-    transport.onClientClosed();
+    calls.onClientClosed();
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
@@ -461,7 +461,7 @@ public final class PeerClient implements Peer {
           authorities == null ? Optional.empty() : Optional.of(Trust.authorities(authorities));
       Retrier retrier = new Retrier(timeout);
       Api http = new Api(source, trust, Api.TIMEOUT, retrier.threads());
-      return new PeerClient(new HttpTransport(http, retrier), retrier);
+      return new PeerClient(new HttpNodeCalls(http, retrier), retrier);
     }
   }
 }

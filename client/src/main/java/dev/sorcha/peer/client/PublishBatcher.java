@@ -71,7 +71,7 @@ final class PublishBatcher {
   private record Request(
       Lane lane, List<TopicQueue.OpenBatch> batches, Wait copies, boolean isBulk, int bytes) {}
 
-  private final Transport transport;
+  private final NodeCalls calls;
   private final Retrier retrier;
   private final Completions completions;
 
@@ -90,8 +90,8 @@ final class PublishBatcher {
   /** Lowered when the node finds a request too large. */
   private int maxRequestBytes = MAX_BULK_BYTES;
 
-  PublishBatcher(Transport transport, Retrier retrier) {
-    this.transport = transport;
+  PublishBatcher(NodeCalls calls, Retrier retrier) {
+    this.calls = calls;
     this.retrier = retrier;
     this.completions = new Completions(retrier);
     retrier.unsent().beforeExit(this::onClosing);
@@ -229,7 +229,7 @@ final class PublishBatcher {
 
   private void send(Request request) {
     // Following comes first, so that this thread does not run the application's callbacks.
-    CompletableFuture<List<Transport.Outcome>> shared = new CompletableFuture<>();
+    CompletableFuture<List<NodeCalls.Outcome>> shared = new CompletableFuture<>();
     for (int i = 0; i < request.batches().size(); i++) {
       int index = i;
       follow(request, request.batches().get(i), shared.thenApply(all -> all.get(index)));
@@ -241,7 +241,7 @@ final class PublishBatcher {
             onRequestStored(request.lane());
           }
         };
-    CompletableFuture<List<Transport.Outcome>> response =
+    CompletableFuture<List<NodeCalls.Outcome>> response =
         retrier.once(() -> attempt(request, request.batches(), onStored));
     var unused =
         response.whenComplete((outcomes, failure) -> {
@@ -269,14 +269,14 @@ final class PublishBatcher {
 
   /** Waits for the first attempt of a batch, and repeats it after temporary failures. */
   private void follow(
-      Request request, TopicQueue.OpenBatch batch, CompletableFuture<Transport.Outcome> first) {
+      Request request, TopicQueue.OpenBatch batch, CompletableFuture<NodeCalls.Outcome> first) {
     AtomicInteger attempts = new AtomicInteger();
-    Supplier<CompletableFuture<Transport.Outcome>> next =
+    Supplier<CompletableFuture<NodeCalls.Outcome>> next =
         () ->
             attempts.incrementAndGet() == 1
                 ? first
                 : attempt(request, List.of(batch), () -> {}).thenApply(all -> all.get(0));
-    CompletableFuture<Transport.Outcome> last =
+    CompletableFuture<NodeCalls.Outcome> last =
         retrier.retried(
             () -> next.get().thenApply(PublishBatcher::requireAccepted), MAX_RETRY_TIME);
     var unused =
@@ -284,22 +284,22 @@ final class PublishBatcher {
             (outcome, failure) -> complete(end(request, batch, attempts.get() > 1, failure)));
   }
 
-  private static Transport.Outcome requireAccepted(Transport.Outcome outcome) {
+  private static NodeCalls.Outcome requireAccepted(NodeCalls.Outcome outcome) {
     if (outcome.refusal().isPresent()) {
       throw outcome.refusal().get();
     }
     return outcome;
   }
 
-  private CompletableFuture<List<Transport.Outcome>> attempt(
+  private CompletableFuture<List<NodeCalls.Outcome>> attempt(
       Request request, List<TopicQueue.OpenBatch> batches, Runnable onStored) {
-    List<Transport.Batch> contents = batches.stream().map(batch -> batch.content).toList();
+    List<NodeCalls.Batch> contents = batches.stream().map(batch -> batch.content).toList();
     // An exception of the transport must reach the callers, who are on other threads.
-    CompletableFuture<List<Transport.Outcome>> response =
+    CompletableFuture<List<NodeCalls.Outcome>> response =
         CompletableFuture.completedFuture(request.isBulk())
             .thenCompose(isBulk ->
                 isBulk
-                    ? transport.publishAll(
+                    ? calls.publishAll(
                         contents,
                         request.copies(),
                         outcomes -> {
@@ -313,17 +313,17 @@ final class PublishBatcher {
     });
   }
 
-  private CompletableFuture<List<Transport.Outcome>> publishGroup(
-      Transport.Batch batch, Wait copies) {
-    Transport.Group group = batch.groups().get(0);
-    return transport
+  private CompletableFuture<List<NodeCalls.Outcome>> publishGroup(
+      NodeCalls.Batch batch, Wait copies) {
+    NodeCalls.Group group = batch.groups().get(0);
+    return calls
         .publish(batch.topic(), group.messages(), group.key(), copies)
         .thenApply(first ->
-            List.of(new Transport.Outcome(first.run(group.messages().size()), Optional.empty())));
+            List.of(new NodeCalls.Outcome(first.run(group.messages().size()), Optional.empty())));
   }
 
   private synchronized void onOutcomes(
-      List<TopicQueue.OpenBatch> batches, List<Transport.Outcome> outcomes, boolean areFinal) {
+      List<TopicQueue.OpenBatch> batches, List<NodeCalls.Outcome> outcomes, boolean areFinal) {
     for (int i = 0; i < batches.size(); i++) {
       batches.get(i).onReceipts(outcomes.get(i).receipts(), areFinal);
       offer(batches.get(i).queue());

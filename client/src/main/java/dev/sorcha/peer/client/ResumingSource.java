@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
  * Reads deliveries across interruptions: a lost connection, a restart of the node, or a suspension
  * until it ends. One thread reads, and any thread may close it.
  */
-final class ResumingSource implements Transport.Source {
+final class ResumingSource implements NodeCalls.Source {
 
   private static final Logger LOG = System.getLogger(PeerClient.class.getName());
 
   /** The sequences that one new stream confirms, which limits how often a reader reconnects. */
   private static final int CONFIRMED_AT_ONCE = 4_096;
 
-  private final Transport transport;
+  private final NodeCalls calls;
   private final Resumption resumption;
   private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
-  private final Transport.Query query;
-  private volatile Transport.@Nullable Source connection;
+  private final NodeCalls.Query query;
+  private volatile NodeCalls.@Nullable Source connection;
 
   /** Deliveries up to this sequence may come without bytes. */
   private long explainedThrough;
@@ -50,9 +50,9 @@ final class ResumingSource implements Transport.Source {
   /**
    * @param onRetry gets the sequence of each retry before the reader does
    */
-  ResumingSource(Transport transport, Transport.Query query, LongConsumer onRetry) {
+  ResumingSource(NodeCalls calls, NodeCalls.Query query, LongConsumer onRetry) {
     this.onRetry = onRetry;
-    this.transport = transport;
+    this.calls = calls;
     this.resumption = new Resumption(query.subscriber().isPresent(), query.after() >= 0);
     this.query = query;
   }
@@ -78,7 +78,7 @@ final class ResumingSource implements Transport.Source {
         .subscriber()
         .ifPresent(name -> {
           var unused =
-              transport
+              calls
                   .confirmGap(name, gap.through())
                   .whenComplete((cursor, failure) -> {
                     if (failure != null) {
@@ -102,7 +102,7 @@ final class ResumingSource implements Transport.Source {
   @Override
   public List<Delivery> next(long max) {
     try {
-      Transport.Source open = connect();
+      NodeCalls.Source open = connect();
       if (resumption.isClosed()) {
         disconnect();
         return List.of();
@@ -180,18 +180,18 @@ final class ResumingSource implements Transport.Source {
     }
   }
 
-  private Transport.Source connect() {
+  private NodeCalls.Source connect() {
     if (isStale.getAndSet(false)) {
       disconnect();
     }
-    Transport.Source open = connection;
+    NodeCalls.Source open = connection;
     if (open == null) {
       try {
         if (resumption.mustCheckSubscriber()) {
           query.subscriber().ifPresent(this::requireKnown);
         }
         open =
-            transport.open(
+            calls.open(
                 resumption
                     .cursor()
                     .map(at -> query.startingAfter(at.sequence(), at.id()))
@@ -208,7 +208,7 @@ final class ResumingSource implements Transport.Source {
 
   /** Fails if the node has lost the subscriber. Releasing sequence 0 changes nothing. */
   private void requireKnown(String name) {
-    CompletableFuture<?> response = transport.release(name, 0, Duration.ZERO);
+    CompletableFuture<?> response = calls.release(name, 0, Duration.ZERO);
     try {
       resumption.await(response);
     } catch (CompletionException failure) {
@@ -258,7 +258,7 @@ final class ResumingSource implements Transport.Source {
   }
 
   private void disconnect() {
-    Transport.Source open = connection;
+    NodeCalls.Source open = connection;
     connection = null;
     if (open != null) {
       open.close();
@@ -268,7 +268,7 @@ final class ResumingSource implements Transport.Source {
   @Override
   public void close() {
     resumption.close();
-    Transport.Source open = connection;
+    NodeCalls.Source open = connection;
     if (open != null) {
       open.close();
     }

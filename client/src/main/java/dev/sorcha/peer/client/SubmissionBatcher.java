@@ -44,7 +44,7 @@ final class SubmissionBatcher {
     }
   }
 
-  private final Transport transport;
+  private final NodeCalls calls;
   private final Retrier retrier;
   private final Semaphore singleSlots = new Semaphore(MAX_SINGLE);
   private final Set<CompletableFuture<Receipt>> singles = ConcurrentHashMap.newKeySet();
@@ -61,8 +61,8 @@ final class SubmissionBatcher {
   private boolean closed;
   private boolean abandoned;
 
-  SubmissionBatcher(Transport transport, Retrier retrier) {
-    this.transport = transport;
+  SubmissionBatcher(NodeCalls calls, Retrier retrier) {
+    this.calls = calls;
     this.retrier = retrier;
     this.completions = new Completions(retrier);
   }
@@ -78,8 +78,7 @@ final class SubmissionBatcher {
       return answer.failing(
           new CancellationException("interrupted while " + MAX_SINGLE + " submissions waited"));
     }
-    CompletableFuture<Receipt> sent =
-        retrier.retried(() -> transport.submit(bytes, wait, traceparent));
+    CompletableFuture<Receipt> sent = retrier.retried(() -> calls.submit(bytes, wait, traceparent));
     retrier.unsent().add();
     CompletableFuture<Receipt> ended =
         sent.whenComplete((receipt, failure) -> {
@@ -143,10 +142,10 @@ final class SubmissionBatcher {
 
   private CompletableFuture<List<CompletableFuture<Receipt>>> request(List<Waiting> sent) {
     return sent.size() == 1
-        ? transport
+        ? calls
             .submit(sent.get(0).bytes, Wait.none(), "")
             .thenApply(receipt -> List.of(CompletableFuture.completedFuture(receipt)))
-        : transport.submitAll(sent.stream().map(each -> each.bytes).toList());
+        : calls.submitAll(sent.stream().map(each -> each.bytes).toList());
   }
 
   private synchronized List<Waiting> next() {

@@ -165,7 +165,7 @@ public final class Topic {
     return new Topic(client, patterns, wait, withStrangers, signers, linger, List.of(kinds));
   }
 
-  Transport.Query selectedBy(Transport.Query query) {
+  NodeCalls.Query selectedBy(NodeCalls.Query query) {
     return query
         .reading(signers.addedTo(patterns), withStrangers)
         .with(query.terms().alsoAccepting(accepted.toArray(Accept[]::new)));
@@ -199,8 +199,8 @@ public final class Topic {
    */
   public Flow.Publisher<Message> messagesAfter(
       long position, java.util.function.Consumer<? super Gap> onGap) {
-    Transport.Query query =
-        new Transport.Query(
+    NodeCalls.Query query =
+        new NodeCalls.Query(
             Optional.empty(), PeerClient.requireCursor(position), "", 0, Duration.ZERO);
     Flow.Publisher<Delivery> deliveries =
         client.publisher(selectedBy(query), Objects.requireNonNull(onGap));

@@ -63,7 +63,7 @@ final class TopicQueue {
 
   /** A batch that was sent. Every attempt has the same groups and keys. */
   final class OpenBatch {
-    final Transport.Batch content = new Transport.Batch(topic, new ArrayList<>());
+    final NodeCalls.Batch content = new NodeCalls.Batch(topic, new ArrayList<>());
     private final List<Waiting> messages = new ArrayList<>();
     private final List<PublishReceipt> receipts = new ArrayList<>();
 
@@ -124,7 +124,7 @@ final class TopicQueue {
 
     private int endOfRefusedGroup() {
       int end = 0;
-      for (Transport.Group group : content.groups()) {
+      for (NodeCalls.Group group : content.groups()) {
         end += group.messages().size();
         if (end > receipts.size()) {
           break;
@@ -252,7 +252,7 @@ final class TopicQueue {
       batch
           .content
           .groups()
-          .add(new Transport.Group(key.isEmpty() ? UUID.randomUUID().toString() : key, group));
+          .add(new NodeCalls.Group(key.isEmpty() ? UUID.randomUUID().toString() : key, group));
     } while (nextFits(batch, copies, maxBytes));
     open.add(batch);
     return batch;

@@ -50,12 +50,12 @@ public final class TopicSubscriber {
    * @param messages 256 to 16,384
    */
   public TopicSubscriber window(int messages) {
-    if (messages < Transport.Query.DEFAULT_WINDOW || messages > MAX_WINDOW) {
+    if (messages < NodeCalls.Query.DEFAULT_WINDOW || messages > MAX_WINDOW) {
       throw new IllegalArgumentException(
           "window: "
               + messages
               + " (expected: "
-              + Transport.Query.DEFAULT_WINDOW
+              + NodeCalls.Query.DEFAULT_WINDOW
               + " to "
               + MAX_WINDOW
               + ")");

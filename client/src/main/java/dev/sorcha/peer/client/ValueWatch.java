@@ -1,6 +1,6 @@
 package dev.sorcha.peer.client;
 
-import dev.sorcha.peer.client.Transport.TableUpdate;
+import dev.sorcha.peer.client.NodeCalls.TableUpdate;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;

@@ -28,20 +28,20 @@ public final class Values {
   private static final int MAX_KEY_BYTES = 1_024;
 
   private final PeerClient client;
-  private final Transport transport;
+  private final NodeCalls calls;
   private final Retrier retrier;
   private final String topic;
 
   /** Empty for the node's own table. */
   private final String origin;
 
-  Values(PeerClient client, Transport transport, Retrier retrier, String topic, String origin) {
+  Values(PeerClient client, NodeCalls calls, Retrier retrier, String topic, String origin) {
     if (!Topic.isName(topic)) {
       throw new IllegalArgumentException(
           "topic: '" + topic + "' (expected: one name such as all.prices)");
     }
     this.client = client;
-    this.transport = transport;
+    this.calls = calls;
     this.retrier = retrier;
     this.topic = topic;
     this.origin = origin;
@@ -67,7 +67,7 @@ public final class Values {
 
   private CompletionStage<ValuesReceipt> replace(Map<String, byte[]> values, long knownVersion) {
     requireOwn();
-    return retrier.retried(() -> transport.replaceValues(topic, values, knownVersion));
+    return retrier.retried(() -> calls.replaceValues(topic, values, knownVersion));
   }
 
   /**
@@ -91,7 +91,7 @@ public final class Values {
     Map<String, Optional<byte[]>> changes = new LinkedHashMap<>();
     given.forEach(
         (key, value) -> changes.put(requireKey(key), Optional.<T>ofNullable(value).map(toBytes)));
-    return retrier.retried(() -> transport.updateValues(topic, changes));
+    return retrier.retried(() -> calls.updateValues(topic, changes));
   }
 
   /** Returns the whole table; empty if the node does not know it yet. */
@@ -109,7 +109,7 @@ public final class Values {
 
   private CompletionStage<Optional<ValueTable>> read(String key) {
     return retrier.retried(() ->
-        transport
+        calls
             .readValues(topic, origin, key)
             .thenApply(Optional::of)
             .exceptionally(failure -> {
@@ -143,7 +143,7 @@ public final class Values {
     return client.start(
         new ValueWatch(
             topic,
-            seen -> transport.watchValues(topic, origin, seen),
+            seen -> calls.watchValues(topic, origin, seen),
             Objects.requireNonNull(handler),
             Objects.requireNonNull(onFatalError)));
   }

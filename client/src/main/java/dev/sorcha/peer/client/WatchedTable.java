@@ -12,7 +12,7 @@ final class WatchedTable {
   private final NavigableMap<String, byte[]> values = new TreeMap<>(KeyOrder::compare);
 
   /** Returns the whole table. A handler may keep or overwrite its arrays. */
-  ValueTable after(Transport.TableUpdate update) {
+  ValueTable after(NodeCalls.TableUpdate update) {
     ValueTable table = update.table();
     if (update.isWhole()) {
       values.clear();

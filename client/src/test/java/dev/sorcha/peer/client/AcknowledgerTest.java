@@ -21,17 +21,16 @@ final class AcknowledgerTest {
 
   private final List<Object> sent = new CopyOnWriteArrayList<>();
   @AutoClose private final Retrier retrier = new Retrier(LONG);
-  private final Transport transport =
-      (Transport)
+  private final NodeCalls calls =
+      (NodeCalls)
           Proxy.newProxyInstance(
-              Transport.class.getClassLoader(),
-              new Class<?>[] {Transport.class},
+              NodeCalls.class.getClassLoader(),
+              new Class<?>[] {NodeCalls.class},
               (proxy, method, arguments) -> {
                 sent.add(arguments[1]);
                 return CompletableFuture.completedFuture(0L);
               });
-  private final Acknowledger acknowledger =
-      new Acknowledger(transport, retrier, "shop", false, LONG);
+  private final Acknowledger acknowledger = new Acknowledger(calls, retrier, "shop", false, LONG);
 
   private CompletableFuture<Void> acknowledge(long sequence) {
     return acknowledger.acknowledge(sequence, OptionalLong.empty(), MAX_DEFERRED);

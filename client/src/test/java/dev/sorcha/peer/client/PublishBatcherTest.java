@@ -31,21 +31,21 @@ final class PublishBatcherTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private record Sent(
-      List<Transport.Batch> batches,
-      java.util.function.Consumer<List<Transport.Outcome>> onStored,
-      CompletableFuture<List<Transport.Outcome>> response) {
+      List<NodeCalls.Batch> batches,
+      java.util.function.Consumer<List<NodeCalls.Outcome>> onStored,
+      CompletableFuture<List<NodeCalls.Outcome>> response) {
 
     List<String> keys() {
       return batches.stream()
           .flatMap(it -> it.groups().stream())
-          .map(Transport.Group::key)
+          .map(NodeCalls.Group::key)
           .toList();
     }
 
-    List<Transport.Outcome> outcomes(boolean already, boolean reached) {
+    List<NodeCalls.Outcome> outcomes(boolean already, boolean reached) {
       var first = new PublishReceipt("ab", "e", 1, already, reached, List.of());
       return batches.stream()
-          .map(it -> new Transport.Outcome(first.run(it.groups().size()), Optional.empty()))
+          .map(it -> new NodeCalls.Outcome(first.run(it.groups().size()), Optional.empty()))
           .toList();
     }
 
@@ -64,19 +64,19 @@ final class PublishBatcherTest {
 
   private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
   @AutoClose private final Retrier retrier = new Retrier(Retrier.DEFAULT_TIMEOUT);
-  private final PublishBatcher batcher = new PublishBatcher(transport(), retrier);
+  private final PublishBatcher batcher = new PublishBatcher(calls(), retrier);
 
   @SuppressWarnings("unchecked") // The batcher calls only publishAll here.
-  private Transport transport() {
-    return (Transport)
+  private NodeCalls calls() {
+    return (NodeCalls)
         Proxy.newProxyInstance(
-            Transport.class.getClassLoader(),
-            new Class<?>[] {Transport.class},
+            NodeCalls.class.getClassLoader(),
+            new Class<?>[] {NodeCalls.class},
             (proxy, method, arguments) -> {
               var request =
                   new Sent(
-                      (List<Transport.Batch>) arguments[0],
-                      (java.util.function.Consumer<List<Transport.Outcome>>) arguments[2],
+                      (List<NodeCalls.Batch>) arguments[0],
+                      (java.util.function.Consumer<List<NodeCalls.Outcome>>) arguments[2],
                       new CompletableFuture<>());
               sent.add(request);
               return request.response();
@@ -196,7 +196,7 @@ final class PublishBatcherTest {
     var flush = batcher.flush("a");
     PeerException refusal = PeerException.of(code, status, "no", Optional.empty());
     var stored = request.outcomes(false, true).get(0).receipts().subList(0, 1);
-    request.response().complete(List.of(new Transport.Outcome(stored, Optional.of(refusal))));
+    request.response().complete(List.of(new NodeCalls.Outcome(stored, Optional.of(refusal))));
 
     assertThat(batch.get(0).get().number()).isEqualTo(1);
     assertThat(failureOf(batch.get(1)).isNotSent()).isFalse();

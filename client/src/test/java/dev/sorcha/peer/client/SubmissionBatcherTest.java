@@ -26,13 +26,13 @@ final class SubmissionBatcherTest {
   private final CompletableFuture<Boolean> start = new CompletableFuture<>();
 
   @AutoClose private final Retrier retrier = new Retrier(Retrier.DEFAULT_TIMEOUT);
-  private final SubmissionBatcher batcher = new SubmissionBatcher(transport(), retrier);
+  private final SubmissionBatcher batcher = new SubmissionBatcher(calls(), retrier);
 
-  private Transport transport() {
-    return (Transport)
+  private NodeCalls calls() {
+    return (NodeCalls)
         Proxy.newProxyInstance(
-            Transport.class.getClassLoader(),
-            new Class<?>[] {Transport.class},
+            NodeCalls.class.getClassLoader(),
+            new Class<?>[] {NodeCalls.class},
             (_, _, arguments) -> start.thenApply(_ -> responseTo(arguments[0])));
   }
 

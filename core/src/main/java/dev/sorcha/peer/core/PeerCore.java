@@ -434,7 +434,7 @@ public final class PeerCore {
       case Input.LoadFailed(var id, var reader) -> gossip.server().onLoadFailed(id, reader, out);
 
       case Input.StoredChecked(var ids) -> gossip.storeChecks().onChecked(ids, now, out);
-      case Input.BacklogAnswered response -> submissions.onBacklogAnswered(response, now, out);
+      case Input.SpillAnswered response -> submissions.onSpillAnswered(response, now, out);
       case Input.BodiesLoaded loaded -> stored.onBodiesLoaded(loaded, now, out);
       case Input.Staged(var id, var chunkIndex) -> {
         large.onStaged(id, chunkIndex, catchUp.reader().firstSeen(id), now, out);

@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +48,7 @@ final class FullPeersTest {
     node.fired(new Timer.DialDue());
     assertThat(only(Effect.Dial.class, node.written()))
         .extracting(Effect.Dial::transport)
-        .containsExactly(Protocol.GRPC_STREAM);
+        .containsExactly(Transport.GRPC_STREAM);
   }
 
   @Test

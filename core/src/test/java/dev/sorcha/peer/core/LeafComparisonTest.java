@@ -27,7 +27,7 @@ import dev.sorcha.peer.core.members.SampleStatements;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.topics.Envelopes;
@@ -299,7 +299,7 @@ final class LeafComparisonTest {
       hub.peerDown(SHOP);
     }
 
-    assertThat(only(Effect.CompareStreams.class, effects)).hasSize(1);
+    assertThat(only(Effect.CompareStrands.class, effects)).hasSize(1);
   }
 
   @Test
@@ -517,8 +517,8 @@ final class LeafComparisonTest {
 
   /** Asks about a hole of each origin. Every leaf says that it has passed number 9. */
   private List<Long> inquire(PeerId... origins) {
-    List<StreamMark> marks =
-        Stream.of(origins).map(it -> new StreamMark(it, "sales", 1, 0, 0, 9)).toList();
+    List<StrandMark> marks =
+        Stream.of(origins).map(it -> new StrandMark(it, "sales", 1, 0, 0, 9)).toList();
     effects.removeIf(Effect.Tell.class::isInstance);
     hub.happens(new Input.InquiryAsked(marks, false, true, new ReplyTo<>(1)));
     respond();
@@ -540,8 +540,8 @@ final class LeafComparisonTest {
     for (List<Effect> batch = hub.written(); !batch.isEmpty(); batch = hub.written()) {
       effects.addAll(batch);
       for (Effect effect : batch) {
-        if (effect instanceof Effect.CompareStreams(var leaf, _, var task) && !isIndexStuck) {
-          hub.happens(new Input.StreamsCompared(leaf, Optional.of(resultOf(task, leaf))));
+        if (effect instanceof Effect.CompareStrands(var leaf, _, var task) && !isIndexStuck) {
+          hub.happens(new Input.StrandsCompared(leaf, Optional.of(resultOf(task, leaf))));
         } else if (effect instanceof Effect.Save(Change.Keep keep) && canStore) {
           kept.add(keep.transaction());
           hub.happens(new Input.Kept(keep.transaction().id()));
@@ -576,8 +576,8 @@ final class LeafComparisonTest {
       behaviour
           .apply(question)
           .ifPresent(it -> hub.sends(leaf, new Frame.History.Compared(number, it)));
-    } else if (frame instanceof Frame.History.AskStreams(var number, _)) {
-      hub.sends(leaf, new Frame.History.StreamsPassed(number, List.of(9L)));
+    } else if (frame instanceof Frame.History.AskStrands(var number, _)) {
+      hub.sends(leaf, new Frame.History.StrandsPassed(number, List.of(9L)));
       // Each leaf's answer arrives in a batch of its own.
       respond();
     } else if (frame instanceof Frame.Get(var ids)) {
@@ -599,7 +599,7 @@ final class LeafComparisonTest {
   }
 
   private boolean hasReported() {
-    return only(Effect.CompareStreams.class, effects).stream()
+    return only(Effect.CompareStrands.class, effects).stream()
         .anyMatch(it -> it.task() instanceof Comparison.FindLacks find && find.isFinal());
   }
 

@@ -37,8 +37,8 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -54,7 +54,7 @@ final class LinkedPeersTest {
           peer(1),
           address(1).host(),
           address(1).port(),
-          List.of(Protocol.GRPC),
+          List.of(Transport.GRPC),
           new Capabilities(false, false, 0));
 
   private final TestNode node = TestNode.alone();

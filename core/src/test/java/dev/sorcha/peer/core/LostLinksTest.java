@@ -24,8 +24,8 @@ import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.seeds.Seeds;
 import java.time.Duration;
@@ -160,12 +160,12 @@ final class LostLinksTest {
     final LinkId id = new LinkId(++numbers);
     final Instant born = now;
     final List<Node> ends;
-    final Protocol transport;
+    final Transport transport;
     final List<Instant> arrived = new ArrayList<>(List.of(now, now));
     final List<Boolean> up = new ArrayList<>(List.of(true, true));
     boolean dead;
 
-    Stream(Node dialler, Node other, Protocol transport) {
+    Stream(Node dialler, Node other, Transport transport) {
       this.transport = transport;
       ends = List.of(dialler, other);
       streams.add(this);
@@ -312,9 +312,9 @@ final class LostLinksTest {
 
     private void dials(Effect.Dial dial) {
       Optional<Node> other = reaches(dial.address());
-      Protocol passes =
-          other.filter(this::blocks).isPresent() ? Protocol.REST : Protocol.GRPC_STREAM;
-      if (passes == Protocol.REST && dial.transport() != passes) {
+      Transport passes =
+          other.filter(this::blocks).isPresent() ? Transport.REST : Transport.GRPC_STREAM;
+      if (passes == Transport.REST && dial.transport() != passes) {
         happens(
             new Input.DialFailed(
                 dial.address(),
@@ -351,7 +351,7 @@ final class LostLinksTest {
 
     private void calls(Effect.Call call) {
       Optional<Node> other = reaches(call.at()).filter(this::blocks);
-      if (other.isEmpty() || call.transport() != Protocol.REST) {
+      if (other.isEmpty() || call.transport() != Transport.REST) {
         happens(answer(call));
         return;
       }

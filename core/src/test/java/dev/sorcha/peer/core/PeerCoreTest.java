@@ -40,8 +40,8 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -544,7 +544,7 @@ final class PeerCoreTest {
   @Test
   void idleNodeNoticesDeadRestPeer() {
     PeerId u = Samples.peer(1);
-    node.happens(new Input.DialAnswered(Samples.address(1), Protocol.REST, u));
+    node.happens(new Input.DialAnswered(Samples.address(1), Transport.REST, u));
     node.written();
 
     idle(Duration.ofMinutes(2), u, call -> node.fails(u, call, Failure.Kind.NOT_LISTENING));

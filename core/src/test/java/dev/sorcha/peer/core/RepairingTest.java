@@ -17,8 +17,8 @@ import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +85,7 @@ final class RepairingTest {
 
   @ParameterizedTest
   @EnumSource(names = {"GRPC", "REST"})
-  void fetchesTheBodyByACall(Protocol transport) {
+  void fetchesTheBodyByACall(Transport transport) {
     node.starts(StoredState.EMPTY);
     PeerId peer = Samples.peer(1);
     node.happens(new Input.DialAnswered(Samples.address(1), transport, peer));
@@ -102,7 +102,7 @@ final class RepairingTest {
   void asksAPeerWithoutAStreamForTheChunksOfALargeBody() {
     Transaction film = Pieces.body(17, 1);
     node.starts(StoredState.EMPTY);
-    node.happens(new Input.DialAnswered(Samples.address(1), Protocol.REST, Samples.peer(1)));
+    node.happens(new Input.DialAnswered(Samples.address(1), Transport.REST, Samples.peer(1)));
 
     storeWants(small(film));
 

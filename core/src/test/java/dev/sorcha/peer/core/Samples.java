@@ -13,8 +13,8 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class Samples {
 
   /** The description of a peer with this address. */
   public static PeerInfo info(PeerId peer, String host, int port) {
-    return new PeerInfo(peer, host, port, List.of(Protocol.values()), CAPABLE);
+    return new PeerInfo(peer, host, port, List.of(Transport.values()), CAPABLE);
   }
 
   /** The address of the peer with this number, up to 19,999. Each has its own net group. */

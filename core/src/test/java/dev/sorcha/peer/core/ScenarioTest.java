@@ -388,7 +388,7 @@ final class ScenarioTest {
           case Change.Attempted attempted -> {}
           case Change.Custody custody -> {}
           case Change.Bury(var letter) -> outbox.remove(letter.id());
-          case Change.OfBacklog request -> throw new AssertionError("too long for a scenario");
+          case Change.OfSpill request -> throw new AssertionError("too long for a scenario");
           case Change.Revive revive -> {}
           case Change.Discard discard -> {}
           case Change.Pin pin -> {}

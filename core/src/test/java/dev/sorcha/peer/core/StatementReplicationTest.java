@@ -172,21 +172,21 @@ final class StatementReplicationTest {
   }
 
   @Test
-  void newsGoesToOtherMembersButNotBackOrToAStranger() {
+  void newsGoesToOtherMembersButNotBackOrToAnOutsider() {
     PeerId sender = memberUp(node, 1);
     PeerId member = memberUp(node, 2);
-    PeerId stranger = node.peerUp(3);
+    PeerId outsider = node.peerUp(3);
     Frame.Members news = new Frame.Members.Statements(StatementPage.of(admissions(0, 1)));
 
     node.sends(sender, news);
     node.sends(sender, news);
-    node.sends(stranger, new Frame.Members.Query(new Replication().firstCall().query()));
+    node.sends(outsider, new Frame.Members.Query(new Replication().firstCall().query()));
     node.calls(3, new Replication().firstCall());
 
     List<Effect> effects = node.written();
     assertThat(sent(node, member, effects)).containsExactly(news);
     assertThat(sent(node, sender, effects)).isEmpty();
-    assertThat(sent(node, stranger, effects)).isEmpty();
+    assertThat(sent(node, outsider, effects)).isEmpty();
     assertThat(only(Effect.Respond.class, effects).getFirst().response())
         .isEqualTo(Response.Statements.none(new Replication().firstCall()));
   }

@@ -119,13 +119,13 @@ final class SummaryGuardsTest {
   @Test
   void privateNetworkSharesOnlyWithCertifiedPeers() {
     PeerId member = node.peerUp(1);
-    PeerId stranger = node.peerUp(2);
+    PeerId outsider = node.peerUp(2);
     node.happens(new Input.Vouched(member, Roles.DEFAULT, Duration.ofDays(1)));
     shares(SummaryAudience.MEMBERS);
 
     node.fired(new Timer.SummariesDue());
-    node.sends(stranger, new Frame.Summary.Ask(1, 0, false));
-    assertThat(summaryFramesTo(stranger)).isEmpty();
+    node.sends(outsider, new Frame.Summary.Ask(1, 0, false));
+    assertThat(summaryFramesTo(outsider)).isEmpty();
 
     node.sends(member, new Frame.Summary.Ask(1, 0, false));
     assertThat(summaryFramesTo(member)).last().isInstanceOf(Frame.Summary.Ages.class);

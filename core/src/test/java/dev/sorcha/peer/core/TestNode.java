@@ -30,8 +30,8 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.reconcile.sketch.ShortIds;
 import dev.sorcha.peer.core.topics.Envelopes;
@@ -231,7 +231,7 @@ final class TestNode {
 
   /** A peer without a stream answered at its address. */
   PeerId unaryPeerUp(int number) {
-    happens(new Input.DialAnswered(Samples.address(number), Protocol.GRPC, peer(number)));
+    happens(new Input.DialAnswered(Samples.address(number), Transport.GRPC, peer(number)));
     return peer(number);
   }
 

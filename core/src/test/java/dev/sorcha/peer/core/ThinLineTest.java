@@ -17,8 +17,8 @@ import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -140,26 +140,26 @@ final class ThinLineTest {
   @Test
   void trickleBelowTheSlowestLineKeepsNeitherRequestNorLink() {
     start(MembershipConfig.DEFAULT);
-    PeerId stranger = link(1);
-    node.announces(stranger, MEGABYTE);
+    PeerId outsider = link(1);
+    node.announces(outsider, MEGABYTE);
     collect();
 
-    receive(stranger, 45, 500);
+    receive(outsider, 45, 500);
 
     assertThat(events(NodeEvent.PullExhausted.class)).hasSize(1);
     assertThat(events(NodeEvent.PeerDown.class)).hasSize(1);
   }
 
   @Test
-  void strangerThatSendsOtherBytesDoesNotKeepARequestFromAnotherPeer() {
+  void outsiderThatSendsOtherBytesDoesNotKeepARequestFromAnotherPeer() {
     start(MembershipConfig.DEFAULT);
-    PeerId stranger = link(1);
+    PeerId outsider = link(1);
     PeerId honest = link(2);
-    node.announces(stranger, MEGABYTE);
+    node.announces(outsider, MEGABYTE);
     collect();
     node.announces(honest, MEGABYTE);
 
-    receive(stranger, 17, 4_000);
+    receive(outsider, 17, 4_000);
 
     assertThat(node.framesTo(honest, effects)).contains(new Frame.Get(List.of(MEGABYTE.id())));
   }
@@ -255,7 +255,7 @@ final class ThinLineTest {
   private PeerId startMeteredWithUnaryPeer() {
     start(MembershipConfig.DEFAULT.withMetered(true));
     node.peerDown(link(2));
-    node.happens(new Input.DialAnswered(Samples.address(1), Protocol.GRPC, Samples.peer(1)));
+    node.happens(new Input.DialAnswered(Samples.address(1), Transport.GRPC, Samples.peer(1)));
     collect();
     effects.clear();
     return Samples.peer(1);

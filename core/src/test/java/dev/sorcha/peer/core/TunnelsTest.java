@@ -89,13 +89,13 @@ final class TunnelsTest {
 
   @Test
   void relayReachesOnlyItsOwnLinksToMembersThatTakeTunnels() {
-    PeerId stranger = node.peerUp(3);
-    node.sends(stranger, new Frame.Linked(List.of()));
+    PeerId outsider = node.peerUp(3);
+    node.sends(outsider, new Frame.Linked(List.of()));
     node.happens(new Input.Vouched(peer(4), Roles.DEFAULT, Duration.ofDays(1)));
     PeerId release = node.peerUp(4);
     member(5, peer(6));
 
-    for (PeerId other : List.of(stranger, release, peer(6), peer(99))) {
+    for (PeerId other : List.of(outsider, release, peer(6), peer(99))) {
       sends(caller, new Tunnel.Open(9, other, Purpose.MEMBER));
       assertThat(to(caller)).containsExactly(new Tunnel.Close(-9, Reason.NOT_LINKED));
       assertThat(only(Effect.Dial.class, last)).isEmpty();

@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.admin.NodeFacts;
 import dev.sorcha.peer.node.api.service.admin.NodeMonitor;
@@ -84,7 +84,7 @@ final class ApiMonitor implements NodeMonitor {
 
   @Override
   public boolean prefersStreams() {
-    return settings.link().ladder().preferred() == Protocol.GRPC_STREAM;
+    return settings.link().ladder().preferred() == Transport.GRPC_STREAM;
   }
 
   @Override

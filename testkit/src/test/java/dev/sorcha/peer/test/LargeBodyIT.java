@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.Chunk;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -17,14 +17,14 @@ final class LargeBodyIT {
   private static final int SIZE = (3 << 20) + 17;
 
   /** Returns a network in which all nodes but the first dial with this protocol. */
-  private static TestNetwork on(Protocol rung, Set<Protocol> served) {
+  private static TestNetwork on(Transport transport, Set<Transport> served) {
     return TestNetwork.of(1)
         .with((number, changes) -> {
-          if (number == 0 && rung == Protocol.REST) {
+          if (number == 0 && transport == Transport.REST) {
             // With streams, it would upgrade REST to a link.
-            changes.served = Set.of(rung);
+            changes.served = Set.of(transport);
           } else if (number > 0) {
-            changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung));
+            changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(transport));
             changes.served = served;
           }
         })
@@ -54,7 +54,7 @@ final class LargeBodyIT {
 
   @Test
   void isStreamedByUnaryCalls() {
-    try (TestNetwork network = on(Protocol.GRPC, Set.of(Protocol.GRPC))) {
+    try (TestNetwork network = on(Transport.GRPC, Set.of(Transport.GRPC))) {
       String large = network.node(0).submit(RandomBytes.of(SIZE, 2));
       network.join();
       network.awaitEverywhere(large);
@@ -63,7 +63,7 @@ final class LargeBodyIT {
 
   @Test
   void isFetchedInRangesOverRest() {
-    try (TestNetwork network = on(Protocol.REST, Set.of(Protocol.REST))) {
+    try (TestNetwork network = on(Transport.REST, Set.of(Transport.REST))) {
       network.join();
       network.awaitLinked();
       for (TestNode node : network.nodes()) {

@@ -3,7 +3,7 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.link.LadderConfig;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.node.network.PrivateNetwork;
@@ -126,13 +126,13 @@ final class NetworkApiIT {
   /** It asks for statements. */
   @ParameterizedTest
   @EnumSource(
-      value = Protocol.class,
+      value = Transport.class,
       names = {"GRPC", "REST"})
-  void memberWithoutStreamsLearnsOfARemoval(Protocol rung) throws Exception {
+  void memberWithoutStreamsLearnsOfARemoval(Transport transport) throws Exception {
     network.kill(1);
     network.with((_, changes) -> {
-      changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(rung));
-      changes.served = Set.of(Protocol.GRPC, Protocol.REST);
+      changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(transport));
+      changes.served = Set.of(Transport.GRPC, Transport.REST);
     });
     network.restart(0);
     TestNode caller = join("caller");

@@ -43,7 +43,7 @@ final class ReleasedApiTest {
             "client.ValueTable",
             "node.embed.EmbeddedNode$Builder",
             "test.TestNode")
-        .doesNotContain("client.Transport", "node.PeerNode", "node.config.NodeSettings");
+        .doesNotContain("client.NodeCalls", "node.PeerNode", "node.config.NodeSettings");
   }
 
   @Test

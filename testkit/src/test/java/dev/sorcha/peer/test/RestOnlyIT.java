@@ -3,7 +3,7 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.link.LadderConfig;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,9 +17,9 @@ final class RestOnlyIT {
   final TestNetwork network =
       TestNetwork.of(1)
           .with((_, changes) -> {
-            changes.served = Set.of(Protocol.REST);
+            changes.served = Set.of(Transport.REST);
             changes.link =
-                changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+                changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Transport.REST));
           });
 
   private static String path(TestNode from, TestNode to) {

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.test;
 
-import static dev.sorcha.peer.core.model.Protocol.GRPC;
-import static dev.sorcha.peer.core.model.Protocol.GRPC_STREAM;
-import static dev.sorcha.peer.core.model.Protocol.REST;
+import static dev.sorcha.peer.core.model.Transport.GRPC;
+import static dev.sorcha.peer.core.model.Transport.GRPC_STREAM;
+import static dev.sorcha.peer.core.model.Transport.REST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
 import dev.sorcha.peer.core.link.LadderConfig;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.SecuritySettings;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class WrongBootstrapIT {
       List.of("acme", "beta", "beta", "beta", "acme", "", "", "", "acme");
 
   /** Protocol with which each node dials first. */
-  private static final List<Protocol> PROTOCOLS =
+  private static final List<Transport> TRANSPORTS =
       List.of(GRPC_STREAM, GRPC_STREAM, GRPC, REST, REST, GRPC_STREAM, GRPC, REST, GRPC);
 
   @RegisterExtension
@@ -40,7 +40,7 @@ final class WrongBootstrapIT {
 
   private static void configure(int number, NodeSettings.Changes changes) {
     changes.link =
-        changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(PROTOCOLS.get(number)));
+        changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(TRANSPORTS.get(number)));
     changes.security =
         new SecuritySettings(
             NETWORKS.get(number),

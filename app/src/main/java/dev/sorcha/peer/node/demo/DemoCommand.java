@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.demo;
 
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.faults.TcpModel;
 import dev.sorcha.peer.node.input.TransactionLines;
@@ -161,10 +161,10 @@ public final class DemoCommand implements Callable<Integer> {
     GRPC;
 
     /** The remaining protocols. */
-    Set<Protocol> served() {
+    Set<Transport> served() {
       return switch (this) {
-        case GRPC_STREAM -> Set.of(Protocol.GRPC, Protocol.REST);
-        case GRPC -> Set.of(Protocol.REST);
+        case GRPC_STREAM -> Set.of(Transport.GRPC, Transport.REST);
+        case GRPC -> Set.of(Transport.REST);
       };
     }
 

@@ -123,7 +123,7 @@ final class DemoControls implements AutoCloseable {
 
   /** The route of the last submitted transaction. */
   Optional<List<String>> trace() {
-    return ledger.last().map(way -> DemoTrace.lines(way, DemoNetwork::nameOf));
+    return ledger.last().map(route -> DemoTrace.lines(route, DemoNetwork::nameOf));
   }
 
   /** Finishes the current command and starts no other. */

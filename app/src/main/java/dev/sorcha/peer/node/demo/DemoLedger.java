@@ -68,8 +68,8 @@ public final class DemoLedger {
    *
    * @param missing living nodes that do not have it
    */
-  record Way(TxId id, int origin, List<Hop> hops, List<Integer> missing) {
-    Way {
+  record Route(TxId id, int origin, List<Hop> hops, List<Integer> missing) {
+    Route {
       hops = List.copyOf(hops);
       missing = List.copyOf(missing);
     }
@@ -301,13 +301,13 @@ public final class DemoLedger {
   }
 
   /** The route of the last submitted transaction. */
-  synchronized Optional<Way> last() {
+  synchronized Optional<Route> last() {
     if (last == null) {
       return Optional.empty();
     }
     Row row = row(last);
     return Optional.of(
-        new Way(
+        new Route(
             last,
             row.origin,
             IntStream.range(0, capacity)

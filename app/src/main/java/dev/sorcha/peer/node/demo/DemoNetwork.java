@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.trace.TraceConfig;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
@@ -67,7 +67,7 @@ public final class DemoNetwork implements AutoCloseable {
   private final List<Thread> closing = new CopyOnWriteArrayList<>();
   private final Path directory;
   private final boolean keep;
-  private final Optional<Set<Protocol>> left;
+  private final Optional<Set<Transport>> left;
   private final Optional<FaultInjector> faults;
 
   /** Whether the nodes provide everything that the dashboard can show. */
@@ -95,7 +95,7 @@ public final class DemoNetwork implements AutoCloseable {
       boolean watched,
       Path directory,
       boolean keep,
-      Optional<Set<Protocol>> left,
+      Optional<Set<Transport>> left,
       Optional<FaultInjector> faults) {
     this.second = count / 2;
     this.watched = watched;
@@ -120,7 +120,7 @@ public final class DemoNetwork implements AutoCloseable {
    */
   static DemoNetwork start(
       int count,
-      Optional<Set<Protocol>> left,
+      Optional<Set<Transport>> left,
       Optional<Path> keep,
       Optional<FaultInjector> faults,
       StartProgress progress)
@@ -131,7 +131,7 @@ public final class DemoNetwork implements AutoCloseable {
   private static DemoNetwork start(
       int count,
       boolean watched,
-      Optional<Set<Protocol>> left,
+      Optional<Set<Transport>> left,
       Optional<Path> keep,
       Optional<FaultInjector> faults,
       StartProgress progress)
@@ -396,16 +396,16 @@ public final class DemoNetwork implements AutoCloseable {
   }
 
   /** Number of connections by transport, as the nodes report them. */
-  Map<String, Integer> rungs() throws InterruptedException {
-    Map<String, Integer> rungs = new TreeMap<>();
+  Map<String, Integer> transports() throws InterruptedException {
+    Map<String, Integer> transports = new TreeMap<>();
     for (Numbered each : living()) {
       for (NodeStatus.PeerView peer : status(each.node()).peers()) {
         if (peer.reachable()) {
-          rungs.merge(peer.path().split(" ", 2)[0], 1, Integer::sum);
+          transports.merge(peer.path().split(" ", 2)[0], 1, Integer::sum);
         }
       }
     }
-    return rungs;
+    return transports;
   }
 
   /** Bytes of messages sent on all peer ports since the start. */

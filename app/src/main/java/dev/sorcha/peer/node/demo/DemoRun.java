@@ -255,7 +255,7 @@ final class DemoRun {
         ledger.duplicates(),
         ledger.latencies(),
         sampler.wireBytesPerDelivery(),
-        network.rungs(),
+        network.transports(),
         (System.nanoTime() - began) / 1_000_000,
         Outage.of(ledger, faults, events),
         stoppedNanos != 0);

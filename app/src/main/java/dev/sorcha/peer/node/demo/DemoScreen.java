@@ -137,7 +137,7 @@ final class DemoScreen {
         "      %.0f bytes of messages per delivery, %.1f s in total%n",
         verdict.wireBytesPerDelivery(),
         verdict.elapsedMillis() / 1e3);
-    out.println("      connections: " + words(verdict.rungs()));
+    out.println("      connections: " + words(verdict.transports()));
     if (!stopped) {
       ledger
           .missing(10)
@@ -145,8 +145,8 @@ final class DemoScreen {
     }
   }
 
-  private static String words(Map<String, Integer> rungs) {
-    return rungs.entrySet().stream()
+  private static String words(Map<String, Integer> transports) {
+    return transports.entrySet().stream()
         .map(each -> each.getValue() + " " + each.getKey())
         .collect(Collectors.joining(", "));
   }

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.demo;
 
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.faults.TcpModel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +31,7 @@ record DemoSettings(
     Optional<Duration> duration,
     Optional<List<byte[]>> lines,
     long seed,
-    Optional<Set<Protocol>> left,
+    Optional<Set<Transport>> left,
     Optional<Path> keep,
     TcpModel tcp,
     Optional<Duration> partition) {

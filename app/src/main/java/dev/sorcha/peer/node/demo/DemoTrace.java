@@ -9,32 +9,33 @@ import java.util.stream.Collectors;
 /** The complete route of a transaction through a demo, as a tree. */
 final class DemoTrace {
 
-  private final DemoLedger.Way way;
+  private final DemoLedger.Route route;
   private final IntFunction<String> name;
   private final List<String> lines = new ArrayList<>();
 
-  private DemoTrace(DemoLedger.Way way, IntFunction<String> name) {
-    this.way = way;
+  private DemoTrace(DemoLedger.Route route, IntFunction<String> name) {
+    this.route = route;
     this.name = name;
   }
 
   /**
    * @param name maps a node's number to its name
    */
-  static List<String> lines(DemoLedger.Way way, IntFunction<String> name) {
-    DemoTrace trace = new DemoTrace(way, name);
-    trace.lines.add("trace " + way.id().shortHex() + "  accepted by " + name.apply(way.origin()));
+  static List<String> lines(DemoLedger.Route route, IntFunction<String> name) {
+    DemoTrace trace = new DemoTrace(route, name);
+    trace.lines.add(
+        "trace " + route.id().shortHex() + "  accepted by " + name.apply(route.origin()));
     long accepted =
-        way.hops().stream()
-            .filter(hop -> hop.node() == way.origin())
+        route.hops().stream()
+            .filter(hop -> hop.node() == route.origin())
             .findFirst()
             .map(DemoLedger.Hop::nanos)
-            .orElse(way.hops().isEmpty() ? 0 : way.hops().getFirst().nanos());
-    trace.below(way.origin(), accepted, 1);
-    if (!way.missing().isEmpty()) {
+            .orElse(route.hops().isEmpty() ? 0 : route.hops().getFirst().nanos());
+    trace.below(route.origin(), accepted, 1);
+    if (!route.missing().isEmpty()) {
       trace.lines.add(
           "  not yet on "
-              + way.missing().stream().map(name::apply).collect(Collectors.joining(", ")));
+              + route.missing().stream().map(name::apply).collect(Collectors.joining(", ")));
     }
     return trace.lines;
   }
@@ -44,8 +45,8 @@ final class DemoTrace {
    * nodes.
    */
   private void below(int node, long accepted, int depth) {
-    for (DemoLedger.Hop hop : way.hops()) {
-      if (hop.from() == node && hop.node() != way.origin()) {
+    for (DemoLedger.Hop hop : route.hops()) {
+      if (hop.from() == node && hop.node() != route.origin()) {
         lines.add(
             String.format(
                 Locale.ROOT,

@@ -28,7 +28,7 @@ record DemoVerdict(
     int duplicates,
     Latencies latencies,
     double wireBytesPerDelivery,
-    Map<String, Integer> rungs,
+    Map<String, Integer> transports,
     long elapsedMillis,
     Outage outage,
     boolean stopped) {
@@ -105,7 +105,7 @@ record DemoVerdict(
     json.put("duplicateDeliveries", duplicates);
     json.put("latencyMs", latency);
     json.put("wireBytesPerDelivery", Math.round(wireBytesPerDelivery));
-    json.put("rungs", rungs);
+    json.put("rungs", transports);
     json.put("discovery", discovery.toJson());
     json.put("elapsedMs", elapsedMillis);
     json.put("result", word().toLowerCase(Locale.ROOT));

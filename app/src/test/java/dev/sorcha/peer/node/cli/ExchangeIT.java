@@ -3,8 +3,8 @@ package dev.sorcha.peer.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
@@ -104,7 +104,7 @@ final class ExchangeIT {
               changes.bootstrap = LocalNodes.at(port);
               changes.served = Set.of();
               changes.link =
-                  changes.link.withLadder(changes.link.ladder().withPreferred(Protocol.REST));
+                  changes.link.withLadder(changes.link.ladder().withPreferred(Transport.REST));
             });
     await().atMost(Duration.ofMinutes(1)).until(() -> island.status().get().reachable() == 1);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.cli.terminal.ExitCode;
@@ -244,7 +244,7 @@ final class JoinIT {
 
   @ParameterizedTest
   @EnumSource
-  void memberThatWasRemovedWhileItWasOffRefusesSubmissionsAndIsNotReady(Protocol transport)
+  void memberThatWasRemovedWhileItWasOffRefusesSubmissionsAndIsNotReady(Transport transport)
       throws Exception {
     done("lab", "network", "join", invite("lab"));
     done("first", "network", "remove", "lab");

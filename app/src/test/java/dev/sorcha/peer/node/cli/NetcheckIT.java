@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.link.LadderConfig;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.PeerNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,21 +98,22 @@ final class NetcheckIT {
     await().atMost(Duration.ofMinutes(1)).until(check, code -> code == 1);
   }
 
-  private void startBranchOnRest(Protocol... servedByHub) throws Exception {
+  private void startBranchOnRest(Transport... servedByHub) throws Exception {
     int hub =
         nodes.start("hub", changes -> changes.served = Set.of(servedByHub)).peerAddress().port();
     nodes.start(
         "branch",
         changes -> {
           changes.bootstrap = LocalNodes.at(hub);
-          changes.served = Set.of(Protocol.REST);
-          changes.link = changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+          changes.served = Set.of(Transport.REST);
+          changes.link =
+              changes.link.withLadder(LadderConfig.DEFAULT.withPreferred(Transport.REST));
         });
   }
 
   @Test
   void branchWithAStreamOverRestPassesTheOutboundCheck() throws Exception {
-    startBranchOnRest(Protocol.values());
+    startBranchOnRest(Transport.values());
 
     CommandRun told = nodes.run("branch", "netcheck", "--outbound");
 
@@ -122,7 +123,7 @@ final class NetcheckIT {
 
   @Test
   void branchWithoutAStreamFailsTheOutboundCheck() throws Exception {
-    startBranchOnRest(Protocol.REST);
+    startBranchOnRest(Transport.REST);
 
     CommandRun told =
         await()

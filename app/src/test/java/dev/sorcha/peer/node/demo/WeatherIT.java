@@ -77,7 +77,7 @@ final class WeatherIT {
   }
 
   private long paths(String kind) throws Exception {
-    return started.orElseThrow().rungs().getOrDefault(kind, 0);
+    return started.orElseThrow().transports().getOrDefault(kind, 0);
   }
 
   @Test

@@ -192,19 +192,19 @@ public sealed interface Change {
   }
 
   /**
-   * Requests for the backlog: the entries of the outbox that are only on disk. They are changes so
+   * Requests for the spill: the entries of the outbox that are only on disk. They are changes so
    * that they keep their order with the others. The store replies to each with an {@link
-   * Input.BacklogAnswered} that has the same number.
+   * Input.SpillAnswered} that has the same number.
    */
-  sealed interface OfBacklog extends Change {
+  sealed interface OfSpill extends Change {
     long number();
   }
 
   /**
-   * Moves entries without failed attempts to the backlog, with exactly these holders. The response
+   * Moves entries without failed attempts to the spill, with exactly these holders. The response
    * has those that the store cannot keep there.
    */
-  record Defer(long number, List<StoredState.OutboxRow> rows) implements OfBacklog {
+  record Defer(long number, List<StoredState.OutboxRow> rows) implements OfSpill {
     public Defer {
       rows = List.copyOf(rows);
     }
@@ -216,18 +216,18 @@ public sealed interface Change {
     }
   }
 
-  /** Takes up to {@code max} of the oldest entries of a {@link BacklogGroup} from the backlog. */
-  record TakeOldest(long number, List<Holder> holders, int max) implements OfBacklog {
+  /** Takes up to {@code max} of the oldest entries of a {@link SpillGroup} from the spill. */
+  record TakeOldest(long number, List<Holder> holders, int max) implements OfSpill {
     public TakeOldest {
       holders = List.copyOf(holders);
     }
   }
 
-  /** Takes one entry from the backlog, if it is there. */
-  record TakeOne(long number, TxId id) implements OfBacklog {}
+  /** Takes one entry from the spill, if it is there. */
+  record TakeOne(long number, TxId id) implements OfSpill {}
 
-  /** Lists up to {@code max} entries of the backlog after a sequence, and leaves them there. */
-  record ListBacklog(long number, long after, int max) implements OfBacklog {}
+  /** Lists up to {@code max} entries of the spill after a sequence, and leaves them there. */
+  record ListSpill(long number, long after, int max) implements OfSpill {}
 
   /** Limit for IDs in one change. A guess: this many bodies of 1 MiB are 256 MiB in one commit. */
   int MAX_AT_ONCE = 256;

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps in which a hub and a leaf compare the streams of one origin. An empty {@code origin}
+ * The steps in which a hub and a leaf compare the strands of one origin. An empty {@code origin}
  * stands for the leaf itself. Of any other, only the topics count that the leaf receives.
  */
 public final class Comparison {
 
-  /** The streams of one page, which are in the order of their topics. */
+  /** The strands of one page, which are in the order of their topics. */
   public static final int MAX_STREAMS = 64;
 
-  /** A received stream has an end for each of its eight epochs. */
+  /** A received strand has an end for each of its eight epochs. */
   public static final int MAX_ENDS = 8 * MAX_STREAMS;
 
   /** The full members that a leaf names, which takes 8 KiB. */
   public static final int MAX_ORIGINS = 256;
 
-  /** A stream remembers eight epochs, each with up to 16 holes. */
+  /** A strand remembers eight epochs, each with up to 16 holes. */
   public static final int MAX_RANGES = 8 * 17;
 
   /** As many announcements as a hub reserves for each leaf. */
@@ -36,7 +36,7 @@ public final class Comparison {
   public record Range(long epoch, long first, long last) {}
 
   /**
-   * What a hub wants of a stream: everything up to the end, apart from the unwanted numbers.
+   * What a hub wants of a strand: everything up to the end, apart from the unwanted numbers.
    *
    * @param fromStart whether that includes the epochs before all those that have unwanted numbers
    * @param notBefore the hub does not want what was published before this time, in Unix
@@ -77,12 +77,12 @@ public final class Comparison {
       implements Question, Result {}
 
   /**
-   * One page of the leaf's streams.
+   * One page of the leaf's strands.
    *
    * @param ends empty if they have the hub's digest
    * @param nextAfter the topic after which the next page begins; empty on the last page
    * @param origins the full members whose messages the leaf stores. Only the last page of its own
-   *     streams has them, and a leaf without them understands no other origin
+   *     strands has them, and a leaf without them understands no other origin
    */
   public record Ends(List<End> ends, String nextAfter, Optional<List<PeerId>> origins)
       implements Answer {
@@ -118,12 +118,12 @@ public final class Comparison {
   }
 
   /**
-   * The incomplete streams, and the ID under which their messages are delivered.
+   * The incomplete strands, and the ID under which their messages are delivered.
    *
    * @param indexAge how far back the index knows what the hub has had; negative if the clock has
    *     been set back to before that
    * @param hasDamage whether the log has damaged records, which may be what the index lacks
-   * @param undelivered the ends of received streams that the hub lacks, even if it wants none
+   * @param undelivered the ends of received strands that the hub lacks, even if it wants none
    */
   public record Lacks(
       PeerId origin, List<Lack> lacks, Duration indexAge, boolean hasDamage, List<End> undelivered)

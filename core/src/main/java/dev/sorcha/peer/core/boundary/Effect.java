@@ -2,7 +2,7 @@ package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.List;
@@ -25,17 +25,18 @@ public sealed interface Effect {
    * @param expected the only key that may answer, if known
    * @param opensLink true for a stream, and for REST if the peer is asked to upgrade the connection
    */
-  record Dial(PeerAddress address, Optional<PeerId> expected, Protocol transport, boolean opensLink)
+  record Dial(
+      PeerAddress address, Optional<PeerId> expected, Transport transport, boolean opensLink)
       implements ForAdapter {
 
     /** Tries a transport without an upgrade. */
-    public Dial(PeerAddress address, Optional<PeerId> expected, Protocol transport) {
-      this(address, expected, transport, transport == Protocol.GRPC_STREAM);
+    public Dial(PeerAddress address, Optional<PeerId> expected, Transport transport) {
+      this(address, expected, transport, transport == Transport.GRPC_STREAM);
     }
 
     /** Opens a stream. */
     public Dial(PeerAddress address, Optional<PeerId> expected) {
-      this(address, expected, Protocol.GRPC_STREAM);
+      this(address, expected, Transport.GRPC_STREAM);
     }
   }
 
@@ -61,12 +62,12 @@ public sealed interface Effect {
    * Makes a unary call, by gRPC or REST. Ends in {@link Input.Answered} or {@link
    * Input.CallFailed}, within the adapter's deadline.
    */
-  record Call(PeerId to, PeerAddress at, Protocol transport, Request request)
+  record Call(PeerId to, PeerAddress at, Transport transport, Request request)
       implements ForAdapter {
 
     /** Makes a call by gRPC. */
     public Call(PeerId to, PeerAddress at, Request request) {
-      this(to, at, Protocol.GRPC, request);
+      this(to, at, Transport.GRPC, request);
     }
   }
 
@@ -151,14 +152,14 @@ public sealed interface Effect {
   }
 
   /**
-   * Takes a step in the comparison of a leaf's streams. Ends in {@link Input.StreamsCompared}.
+   * Takes a step in the comparison of a leaf's strands. Ends in {@link Input.StrandsCompared}.
    *
    * @param peer the other end of the link, which is the leaf unless this node is
    */
-  record CompareStreams(PeerId leaf, PeerId peer, Comparison.Task task) implements OfLeafIndex {
+  record CompareStrands(PeerId leaf, PeerId peer, Comparison.Task task) implements OfLeafIndex {
     @Override
     public Input refusal() {
-      return new Input.StreamsCompared(peer, Optional.empty());
+      return new Input.StrandsCompared(peer, Optional.empty());
     }
   }
 
@@ -196,7 +197,7 @@ public sealed interface Effect {
     }
   }
 
-  /** Looks up for a peer where a member's stream ends. Ends in {@link Input.EndsFound}. */
+  /** Looks up for a peer where a member's strand ends. Ends in {@link Input.EndsFound}. */
   record FindEnds(PeerId peer, PeerId member, String topic) implements OfHistory {
 
     /** The result if the index cannot answer. */

@@ -2,7 +2,7 @@ package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class Effects {
 
   /** Dials. */
   public void dial(
-      PeerAddress address, Optional<PeerId> expected, Protocol transport, boolean opensLink) {
+      PeerAddress address, Optional<PeerId> expected, Transport transport, boolean opensLink) {
     written.add(new Effect.Dial(address, expected, transport, opensLink));
   }
 

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.nio.ByteBuffer;
@@ -374,27 +374,27 @@ public sealed interface Frame {
     /** The sender does not serve its log, or not at present. */
     record Refused() implements History {}
 
-    /** Asks a member how far it has delivered streams of messages. */
-    record AskStreams(long question, List<StreamMark> marks) implements History {
-      public AskStreams {
+    /** Asks a member how far it has delivered strands of messages. */
+    record AskStrands(long question, List<StrandMark> marks) implements History {
+      public AskStrands {
         marks = List.copyOf(marks);
       }
     }
 
     /**
-     * Answers an {@link AskStreams}.
+     * Answers an {@link AskStrands}.
      *
      * @param passed for each mark, the highest number that the sender has delivered or given up;
      *     empty if it cannot answer at present
      */
-    record StreamsPassed(long question, List<Long> passed) implements History {
-      public StreamsPassed {
+    record StrandsPassed(long question, List<Long> passed) implements History {
+      public StrandsPassed {
         passed = List.copyOf(passed);
       }
     }
 
     /**
-     * A restored member asks how far its own stream in a topic goes at the receiver, and at the
+     * A restored member asks how far its own strand in a topic goes at the receiver, and at the
      * members that the receiver can compare.
      *
      * @param members at most {@link Comparison#MAX_ORIGINS} keys
@@ -426,7 +426,7 @@ public sealed interface Frame {
     /** Passes an {@link Input.LeafFloods} on, because the leaf may have other hubs. */
     record SlowLeaf(PeerId leaf, long bytesPerSecond) implements History {}
 
-    /** A hub asks a leaf about the leaf's streams. */
+    /** A hub asks a leaf about the leaf's strands. */
     record Compare(long number, Comparison.Question question) implements History {}
 
     /** Answers the {@link Compare} with this number. */

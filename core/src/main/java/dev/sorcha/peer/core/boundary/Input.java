@@ -5,10 +5,10 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -307,7 +307,7 @@ public sealed interface Input {
    *
    * @param host the IP address of the peer
    * @param dialled the dialled address, for an outbound link
-   * @param transport {@link Protocol#REST} if the stream runs on an upgraded HTTP/1.1 connection
+   * @param transport {@link Transport#REST} if the stream runs on an upgraded HTTP/1.1 connection
    */
   record LinkUp(
       LinkId link,
@@ -315,13 +315,13 @@ public sealed interface Input {
       String host,
       Direction direction,
       Optional<PeerAddress> dialled,
-      Protocol transport)
+      Transport transport)
       implements Input {
 
     /** A stream on a connection that began with HTTP/2. */
     public LinkUp(
         LinkId link, PeerId peer, String host, Direction direction, Optional<PeerAddress> dialled) {
-      this(link, peer, host, direction, dialled, Protocol.GRPC_STREAM);
+      this(link, peer, host, direction, dialled, Transport.GRPC_STREAM);
     }
   }
 
@@ -329,7 +329,7 @@ public sealed interface Input {
   record LinkDown(LinkId link, String reason) implements Input {}
 
   /** A dial by unary calls was answered: this peer takes calls on this transport. */
-  record DialAnswered(PeerAddress address, Protocol transport, PeerId peer) implements Input {}
+  record DialAnswered(PeerAddress address, Transport transport, PeerId peer) implements Input {}
 
   /**
    * A dial failed on this transport.
@@ -340,7 +340,7 @@ public sealed interface Input {
    */
   record DialFailed(
       PeerAddress address,
-      Protocol transport,
+      Transport transport,
       DialStage stage,
       Optional<PeerId> presented,
       Failure failure,
@@ -350,7 +350,7 @@ public sealed interface Input {
     /** A failure at an address of a single machine. */
     public DialFailed(
         PeerAddress address,
-        Protocol transport,
+        Transport transport,
         DialStage stage,
         Optional<PeerId> presented,
         Failure failure) {
@@ -359,7 +359,7 @@ public sealed interface Input {
 
     /** A stream failed to connect. */
     public DialFailed(PeerAddress address, Optional<PeerId> presented, Failure failure) {
-      this(address, Protocol.GRPC_STREAM, DialStage.CONNECT, presented, failure);
+      this(address, Transport.GRPC_STREAM, DialStage.CONNECT, presented, failure);
     }
   }
 
@@ -578,26 +578,26 @@ public sealed interface Input {
   }
 
   /**
-   * The store has answered a {@link Change.OfBacklog}.
+   * The store has answered a {@link Change.OfSpill}.
    *
    * @param number that of the request, or {@link #UNASKED}
    * @param rows entries in the order of their sequences
-   * @param backlog the whole backlog after the request; empty if the request failed
+   * @param spill the whole spill after the request; empty if the request failed
    */
-  record BacklogAnswered(
-      long number, List<StoredState.OutboxRow> rows, Optional<List<BacklogGroup>> backlog)
+  record SpillAnswered(
+      long number, List<StoredState.OutboxRow> rows, Optional<List<SpillGroup>> spill)
       implements OfStore {
 
-    /** The store took an entry from the backlog because it is being submitted again. */
+    /** The store took an entry from the spill because it is being submitted again. */
     public static final long UNASKED = 0;
 
-    public BacklogAnswered {
+    public SpillAnswered {
       rows = List.copyOf(rows);
     }
 
     /** The response to a request that has changed nothing. */
-    public static BacklogAnswered failed(Change.OfBacklog request) {
-      return new BacklogAnswered(
+    public static SpillAnswered failed(Change.OfSpill request) {
+      return new SpillAnswered(
           request.number(),
           request instanceof Change.Defer defer ? defer.rows() : List.of(),
           Optional.empty());
@@ -606,7 +606,7 @@ public sealed interface Input {
     /** Prints no rows: inputs are logged. */
     @Override
     public String toString() {
-      return "BacklogAnswered[number=" + number + ", rows=" + rows.size() + "]";
+      return "SpillAnswered[number=" + number + ", rows=" + rows.size() + "]";
     }
   }
 
@@ -670,8 +670,8 @@ public sealed interface Input {
     }
   }
 
-  /** The result of {@link Effect.CompareStreams}; empty if the index is not ready. */
-  record StreamsCompared(PeerId peer, Optional<Comparison.Result> result) implements OfHistory {}
+  /** The result of {@link Effect.CompareStrands}; empty if the index is not ready. */
+  record StrandsCompared(PeerId peer, Optional<Comparison.Result> result) implements OfHistory {}
 
   /**
    * A leaf is about to displace a message that a subscriber here has not read. Its hubs slow it
@@ -739,13 +739,13 @@ public sealed interface Input {
   record NeighboursAsked(ReplyTo<Report.Neighbours> replyTo) implements Question {}
 
   /**
-   * This node's topics ask how far the neighbours have delivered some streams.
+   * This node's topics ask how far the neighbours have delivered some strands.
    *
    * @param alwaysReads whether the linked logs are read even if no answer is of use
    * @param isOnlyLog whether this node is the only full member, so that there is no log to wait for
    */
   record InquiryAsked(
-      List<StreamMark> marks,
+      List<StrandMark> marks,
       boolean alwaysReads,
       boolean isOnlyLog,
       ReplyTo<Report.Inquired> replyTo)
@@ -755,7 +755,7 @@ public sealed interface Input {
     }
   }
 
-  /** This node asks how far its own stream in a topic goes at the members with these keys. */
+  /** This node asks how far its own strand in a topic goes at the members with these keys. */
   record WitnessesAsked(String topic, List<PeerId> members, ReplyTo<Report.Witnessed> replyTo)
       implements OfHistory {
     public WitnessesAsked {
@@ -764,11 +764,11 @@ public sealed interface Input {
   }
 
   /** This node's topics are ready for the next question of a neighbour. */
-  record StreamQuestionAwaited(ReplyTo<Report.StreamQuestion> replyTo) implements OfHistory {}
+  record StrandQuestionAwaited(ReplyTo<Report.StrandQuestion> replyTo) implements OfHistory {}
 
-  /** This node's topics answer a neighbour, as in {@link Frame.History.StreamsPassed}. */
-  record StreamQuestionAnswered(PeerId peer, List<Long> passed) implements OfHistory {
-    public StreamQuestionAnswered {
+  /** This node's topics answer a neighbour, as in {@link Frame.History.StrandsPassed}. */
+  record StrandQuestionAnswered(PeerId peer, List<Long> passed) implements OfHistory {
+    public StrandQuestionAnswered {
       passed = List.copyOf(passed);
     }
   }

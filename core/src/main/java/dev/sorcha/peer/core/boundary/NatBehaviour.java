@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * The behaviour of the node's NAT for UDP (RFC 5780, section 4; RFC 4787). Peers use TCP, for which
- * this is only a hint: a NAT that blocks packets of strangers rarely admits their connections.
+ * this is only a hint: a NAT that blocks packets of outsiders rarely admits their connections.
  *
  * @param hairpin whether the node reaches its own mapped address from inside; information only
  */

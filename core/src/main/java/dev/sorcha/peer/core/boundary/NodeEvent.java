@@ -3,7 +3,7 @@ package dev.sorcha.peer.core.boundary;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,12 +35,12 @@ public sealed interface NodeEvent {
   /**
    * The node chose a transport for a peer.
    *
-   * @param rung the transport
+   * @param transport the transport
    * @param reason why better ones are not used, as text
    * @param nextTry when better ones are tried again; empty if there is none
    */
-  record RungChosen(
-      PeerId peer, PeerAddress at, Protocol rung, String reason, Optional<Instant> nextTry)
+  record TransportChosen(
+      PeerId peer, PeerAddress at, Transport transport, String reason, Optional<Instant> nextTry)
       implements NodeEvent {}
 
   /** A peer failed several times in a row, and is left alone for a while. */

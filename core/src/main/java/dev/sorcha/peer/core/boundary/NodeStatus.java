@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -571,7 +571,8 @@ public record NodeStatus(
    * @param worked those that were answered
    * @param latency mean time of dials and round trips; empty if none was measured
    */
-  public record Way(Protocol rung, long tries, long worked, Optional<Duration> latency) {}
+  public record TransportTries(
+      Transport transport, long tries, long worked, Optional<Duration> latency) {}
 
   /**
    * What the connection to a peer can carry.
@@ -598,7 +599,7 @@ public record NodeStatus(
    * @param failures failed checks in a row
    * @param lastFailure result of the last failed check; empty after a success
    * @param nextCheck when it may be checked or dialled again
-   * @param ways transports tried since the start, best first
+   * @param transports transports tried since the start, best first
    * @param signs signs of life
    * @param score see {@link Reputation}
    */
@@ -615,13 +616,13 @@ public record NodeStatus(
       int failures,
       String lastFailure,
       Optional<Instant> nextCheck,
-      List<Way> ways,
+      List<TransportTries> transports,
       Signs signs,
       int score,
       Connection connection) {
 
     public PeerView {
-      ways = List.copyOf(ways);
+      transports = List.copyOf(transports);
     }
 
     /** A peer that has a link if its path is a stream. */
@@ -638,7 +639,7 @@ public record NodeStatus(
         int failures,
         String lastFailure,
         Optional<Instant> nextCheck,
-        List<Way> ways,
+        List<TransportTries> transports,
         Signs signs,
         int score) {
       this(
@@ -654,7 +655,7 @@ public record NodeStatus(
           failures,
           lastFailure,
           nextCheck,
-          ways,
+          transports,
           signs,
           score,
           new Connection(path.startsWith("stream"), false, false, false));
@@ -674,7 +675,7 @@ public record NodeStatus(
         int failures,
         String lastFailure,
         Optional<Instant> nextCheck,
-        List<Way> ways,
+        List<TransportTries> transports,
         Signs signs) {
       this(
           info,
@@ -689,7 +690,7 @@ public record NodeStatus(
           failures,
           lastFailure,
           nextCheck,
-          ways,
+          transports,
           signs,
           0);
     }
@@ -708,7 +709,7 @@ public record NodeStatus(
         int failures,
         String lastFailure,
         Optional<Instant> nextCheck,
-        List<Way> ways) {
+        List<TransportTries> transports) {
       this(
           info,
           path,
@@ -722,7 +723,7 @@ public record NodeStatus(
           failures,
           lastFailure,
           nextCheck,
-          ways,
+          transports,
           new Signs(
               path.isEmpty() ? Presence.UNLINKED : Presence.ANSWERS,
               Optional.empty(),
@@ -731,12 +732,12 @@ public record NodeStatus(
     }
 
     /** A copy with the transports that were tried, and the score. */
-    public PeerView with(List<Way> tries, int points) {
+    public PeerView with(List<TransportTries> tries, int points) {
       return with(tries, points, connection);
     }
 
     /** A copy with the transports that were tried, the score and the connection. */
-    public PeerView with(List<Way> tries, int points, Connection current) {
+    public PeerView with(List<TransportTries> tries, int points, Connection current) {
       return new PeerView(
           info,
           path,

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public sealed interface Report {
    *     new link's first page arrives, the node knows of nothing to wait for
    * @param awaitsArchive whether it expects the history from an archive, and has not read it since
    *     its start
-   * @param answering the linked members that serve their logs and answer questions about streams
+   * @param answering the linked members that serve their logs and answer questions about strands
    * @param unanswering all others, apart from leaves
    * @param leaves the linked leaves, which send only their own messages
    */
@@ -89,9 +89,9 @@ public sealed interface Report {
    */
   record Inquired(Optional<List<Long>> passed) implements Report {}
 
-  /** A neighbour's question, which must get an {@link Input.StreamQuestionAnswered}. */
-  record StreamQuestion(PeerId peer, List<StreamMark> marks) implements Report {
-    public StreamQuestion {
+  /** A neighbour's question, which must get an {@link Input.StrandQuestionAnswered}. */
+  record StrandQuestion(PeerId peer, List<StrandMark> marks) implements Report {
+    public StrandQuestion {
       marks = List.copyOf(marks);
     }
   }

@@ -2,7 +2,7 @@ package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 
 /**
  * Chooses the current transport to each peer. The link machine implements it; other machines only
@@ -14,8 +14,8 @@ public interface Router {
   Route route(PeerId peer);
 
   /** The transport for unary calls to this peer: gRPC, unless only REST has worked. */
-  default Protocol transport(PeerId peer) {
-    return Protocol.GRPC;
+  default Transport transport(PeerId peer) {
+    return Transport.GRPC;
   }
 
   /** Whether a frame may be sent on a link. The link of a leaf carries only some kinds. */
@@ -30,7 +30,7 @@ public interface Router {
     record Stream(LinkId link, Dialect dialect) implements Route {}
 
     /** Unary calls to this address, by gRPC or REST. */
-    record Unary(PeerAddress at, Protocol transport) implements Route {}
+    record Unary(PeerAddress at, Transport transport) implements Route {}
 
     /** No transport; the loss of the peer is or will be reported to the state machines. */
     record None() implements Route {}

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.boundary;
 
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -36,7 +36,7 @@ public record StoredPeer(
     boolean bootstrap,
     int anchor,
     Optional<Instant> nextTry,
-    Optional<Protocol> transport) {
+    Optional<Transport> transport) {
 
   /** Parts of the table. */
   public enum Standing {

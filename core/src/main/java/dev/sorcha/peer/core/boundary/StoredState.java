@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The node's data on disk at the start.
  *
- * @param outbox accepted transactions that are not in custody, oldest first, without the backlog
+ * @param outbox accepted transactions that are not in custody, oldest first, without the spill
  * @param dead dead letters, oldest first
  * @param held transactions on disk, oldest first; at most the capacity of the seen set
  * @param pins first keys seen at bootstrap addresses
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param reputations of peers, with their bans; the longest idle peer first
  * @param rejected transactions rejected by subscribers, oldest rejection first
  * @param history what concerns the transfer of history
- * @param backlog the entries of the outbox that stay on disk until the core asks for them
+ * @param spill the entries of the outbox that stay on disk until the core asks for them
  */
 public record StoredState(
     List<OutboxRow> outbox,
@@ -32,7 +32,7 @@ public record StoredState(
     List<Reputation> reputations,
     List<TxId> rejected,
     History history,
-    List<BacklogGroup> backlog) {
+    List<SpillGroup> spill) {
 
   /** The state of a new node. */
   public static final StoredState EMPTY =
@@ -70,8 +70,8 @@ public record StoredState(
     }
   }
 
-  /** The same state with a backlog. */
-  public StoredState withBacklog(List<BacklogGroup> groups) {
+  /** The same state with a spill. */
+  public StoredState withSpill(List<SpillGroup> groups) {
     return new StoredState(
         outbox, dead, held, pins, peers, tableKey, reputations, rejected, history, groups);
   }
@@ -92,7 +92,7 @@ public record StoredState(
   /** The same state with what concerns the transfer of history. */
   public StoredState with(History past) {
     return new StoredState(
-        outbox, dead, held, pins, peers, tableKey, reputations, rejected, past, backlog);
+        outbox, dead, held, pins, peers, tableKey, reputations, rejected, past, spill);
   }
 
   /** A state without reputations or rejections. */
@@ -109,7 +109,7 @@ public record StoredState(
   public StoredState {
     outbox = List.copyOf(outbox);
     dead = List.copyOf(dead);
-    backlog = List.copyOf(backlog);
+    spill = List.copyOf(spill);
     // A million of them as objects would take 64 MB: the store packs them.
     held = Collections.unmodifiableList(held);
     pins = List.copyOf(pins);

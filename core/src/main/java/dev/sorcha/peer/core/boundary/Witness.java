@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import java.util.List;
 
 /**
- * A member that was compared with a restored origin's stream in one topic.
+ * A member that was compared with a restored origin's strand in one topic.
  *
  * @param ends once the origin has these messages, it has all that this member has
  */

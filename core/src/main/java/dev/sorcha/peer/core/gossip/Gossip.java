@@ -531,7 +531,7 @@ public final class Gossip {
    * Checks for a peer whether intact bytes are on disk; false if too many checks wait.
    *
    * @param isMember whether it may ask about IDs older than the seen set. Their size is unknown, so
-   *     a stranger could make the disk read far more than it is charged for
+   *     an outsider could make the disk read far more than it is charged for
    */
   public void checkStored(
       PeerId asker,

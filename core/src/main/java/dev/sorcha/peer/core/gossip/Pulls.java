@@ -511,7 +511,7 @@ public final class Pulls {
 
   /**
    * Whether a request that has timed out should stay with its peer, because the line is slow rather
-   * than the peer silent. Bytes need not be the answer, so a stranger cannot keep a request from
+   * than the peer silent. Bytes need not be the answer, so an outsider cannot keep a request from
    * another announcer in this way, nor take the last slots. A leaf can keep only what no other peer
    * offers.
    */

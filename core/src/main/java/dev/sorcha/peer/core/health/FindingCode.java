@@ -693,7 +693,7 @@ public enum FindingCode {
       "connect a member that has them, or import its export. Otherwise, give the leaf its right"
           + " back, or retry its dead letters",
       List.of()),
-  STREAMS_NEARLY_FULL(
+  STRANDS_NEARLY_FULL(
       "topics.streams-nearly-full",
       Severity.WARNING,
       Duration.ZERO,

@@ -30,7 +30,7 @@ public record OpenLosses(List<Loss> all) {
             .filter(it -> !it.isTooLarge())
             .filter(it -> !facts.gaps().dismissed().contains(it.loss()))
             .map(CatchUpState.RecordedLoss::outstanding)
-            // Among strangers, a log that does not reach back far enough is too common to report.
+            // Among outsiders, a log that does not reach back far enough is too common to report.
             // So is a possible loss at a leaf, which hears of its hubs' gaps in every topic.
             .filter(loss -> loss.count() > 0 || (facts.membership().isPresent() && !facts.isLeaf()))
             .toList());

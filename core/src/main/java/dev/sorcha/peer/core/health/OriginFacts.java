@@ -7,9 +7,9 @@ import java.util.Optional;
  * start of its ID.
  *
  * @param retention the origin that takes most of the retention
- * @param streams the origin that takes most of the limit for pairs of origin and topic
+ * @param strands the origin that takes most of the limit for pairs of origin and topic
  */
-public record OriginFacts(Optional<Share> retention, Optional<Share> streams) {
+public record OriginFacts(Optional<Share> retention, Optional<Share> strands) {
   public static final OriginFacts NONE = new OriginFacts(Optional.empty(), Optional.empty());
 
   /** The part of a limit that an origin takes, where 1 is all of it. */

@@ -3,7 +3,7 @@ package dev.sorcha.peer.core.health;
 import dev.sorcha.peer.core.boundary.NodeStatus.Connection;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.util.List;
 import java.util.Map;
 
@@ -33,7 +33,8 @@ public record PeerRoute(
               peer.path(),
               isInbound ? "" : carriers.getOrDefault(id, ""),
               peer.connection(),
-              peer.ways().stream().anyMatch(way -> way.rung() == Protocol.GRPC_STREAM));
+              peer.transports().stream()
+                  .anyMatch(tried -> tried.transport() == Transport.GRPC_STREAM));
         })
         .toList();
   }

@@ -10,24 +10,24 @@ import java.util.Optional;
  * @param indexProblem why the topic index does not grow; empty if it works
  * @param damage why the index had to be rebuilt since the start; otherwise empty
  * @param stall the longest wait without progress, if it has lasted for a minute
- * @param waitingStreams the pairs of origin and topic that wait, with or without progress
- * @param streamShare how much of the limit for such pairs is used, from 0 to 1
+ * @param waitingStrands the pairs of origin and topic that wait, with or without progress
+ * @param strandShare how much of the limit for such pairs is used, from 0 to 1
  * @param retryKeyShare the same for idempotency keys
- * @param unrecovered the streams that their leaves could not complete
+ * @param unrecovered the strands that their leaves could not complete
  */
 public record TopicFacts(
     String indexProblem,
     boolean isRebuilding,
     String damage,
     Optional<Stall> stall,
-    int waitingStreams,
-    double streamShare,
+    int waitingStrands,
+    double strandShare,
     double retryKeyShare,
     OriginFacts origins,
     List<Unrecovered> unrecovered) {
 
   /**
-   * A stream of which a hub lacks messages.
+   * A strand of which a hub lacks messages.
    *
    * @param origin its name
    * @param isGranted false if that is a leaf which may no longer publish in the topic

@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 
 /** The findings about topics. */
 public final class TopicRules {
-  /** Keys are refused from 94%, and streams are forgotten at 100%. */
+  /** Keys are refused from 94%, and strands are forgotten at 100%. */
   private static final int WARNING_PERCENT = 75;
 
   /** An origin with this much of the retention shortens it noticeably for all others. A guess. */
   private static final int DOMINANT_PERCENT = 25;
 
   /** More than one leaf can have, so that it cannot hide the others. */
-  private static final int MAX_NAMED_STREAMS = 6;
+  private static final int MAX_NAMED_STRANDS = 6;
 
   private TopicRules() {}
 
@@ -35,14 +35,14 @@ public final class TopicRules {
     if (!facts.unrecovered().isEmpty()) {
       found.add(unrecovered(facts.unrecovered()));
     }
-    nearlyFull(FindingCode.STREAMS_NEARLY_FULL, "pairs of origin and topic", facts.streamShare())
+    nearlyFull(FindingCode.STRANDS_NEARLY_FULL, "pairs of origin and topic", facts.strandShare())
         .map(full ->
             new Finding(
                 full.code(),
                 full.cause()
                     + facts
                         .origins()
-                        .streams()
+                        .strands()
                         .map(it -> "; " + it.origin() + " alone takes " + it.percent() + "%")
                         .orElse("")))
         .ifPresent(found::add);
@@ -86,7 +86,7 @@ public final class TopicRules {
   }
 
   private static Finding stalled(TopicFacts.Stall stall, Facts node) {
-    int waitingStreams = node.messages().topics().waitingStreams();
+    int waitingStrands = node.messages().topics().waitingStrands();
     String cause =
         "the node holds back %s of %s in %s, and has waited %s for %s%s"
             .formatted(
@@ -97,8 +97,8 @@ public final class TopicRules {
                 stall.lacking().isEmpty()
                     ? "earlier ones"
                     : "number " + String.join(", ", stall.lacking()),
-                waitingStreams > 1
-                    ? "; " + waitingStreams + " pairs of origin and topic are waiting"
+                waitingStrands > 1
+                    ? "; " + waitingStrands + " pairs of origin and topic are waiting"
                     : "");
     String remedy =
         "%s. To go on without the missing messages, run 'sorcha-peer topics release %s'. 'sorcha-peer topics waiting' lists all waits"
@@ -138,10 +138,10 @@ public final class TopicRules {
                 || (names.isCertified(id) && origin.equals(names.text(id))));
   }
 
-  private static Finding unrecovered(List<TopicFacts.Unrecovered> streams) {
+  private static Finding unrecovered(List<TopicFacts.Unrecovered> strands) {
     List<String> named =
-        streams.stream()
-            .limit(MAX_NAMED_STREAMS)
+        strands.stream()
+            .limit(MAX_NAMED_STRANDS)
             .map(it ->
                 "of %s in %s (%s)"
                     .formatted(
@@ -149,12 +149,12 @@ public final class TopicRules {
                         it.topic(),
                         it.isGranted() ? "the leaf cannot supply them" : "its right has ended"))
             .toList();
-    int others = streams.size() - named.size();
+    int others = strands.size() - named.size();
     return new Finding(
         FindingCode.LEAF_MESSAGES_UNRECOVERED,
         "the node lacks messages "
             + String.join(", ", named)
-            + (others > 0 ? ", and in at least " + Text.count(others, "other stream") : ""));
+            + (others > 0 ? ", and in at least " + Text.count(others, "other case") : ""));
   }
 
   private static Optional<Finding> nearlyFull(FindingCode code, String subject, double share) {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 /** How far this node has come in the logs of others, and what it can therefore not have missed. */
 public final class Cursors {
 
-  /** Limit for each table among strangers. */
-  private static final int MAX_STRANGER_ROWS = 1_000;
+  /** Limit for each table among outsiders. */
+  private static final int MAX_OUTSIDER_ROWS = 1_000;
 
   /** Neighbours pass the same losses on, so this is far more than they usually have together. */
   private static final int MAX_HEARD_LOSSES = 4 * Loss.MAX;
@@ -54,7 +54,7 @@ public final class Cursors {
   private final LinkedHashMap<Loss, Instant> firstHeardAt = new LinkedHashMap<>();
 
   /** The limit for each table of cursors; at most {@link CatchUpState#MAX_ROWS}. */
-  private int maxRows = MAX_STRANGER_ROWS;
+  private int maxRows = MAX_OUTSIDER_ROWS;
 
   Cursors(
       PeerId self,

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -59,7 +59,7 @@ public final class Climbs {
 
   /** A peer answered a dial of a transport without streams. */
   public void onAnswered(
-      PeerAddress address, PeerId peer, Protocol transport, Instant now, Effects out) {
+      PeerAddress address, PeerId peer, Transport transport, Instant now, Effects out) {
     Climb climb = climbs.get(address);
     if (climb != null && climb.attempt.transport == transport && !climb.attempt.opensLink()) {
       climbs.remove(address);

@@ -1,21 +1,21 @@
 package dev.sorcha.peer.core.link;
 
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 
 /** The steps of a dial, in the order in which they are tried. */
 enum DialStep {
-  STREAM(Protocol.GRPC_STREAM, "stream"),
-  UNARY(Protocol.GRPC, "unary"),
+  STREAM(Transport.GRPC_STREAM, "stream"),
+  UNARY(Transport.GRPC, "unary"),
   /** Asks the peer to turn a REST connection into an ordinary link. */
-  UPGRADE(Protocol.REST, "link over REST"),
-  REST(Protocol.REST, "REST");
+  UPGRADE(Transport.REST, "link over REST"),
+  REST(Transport.REST, "REST");
 
-  final Protocol transport;
+  final Transport transport;
 
   /** The name for people. */
   final String word;
 
-  DialStep(Protocol transport, String word) {
+  DialStep(Transport transport, String word) {
     this.transport = transport;
     this.word = word;
   }

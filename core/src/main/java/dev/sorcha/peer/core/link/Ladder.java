@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ public final class Ladder {
    * Restores the last working transport of an earlier run, where the first dial begins. Its reason
    * is not stored, so better ones are tried soon.
    */
-  void restore(PeerId peer, Protocol transport, Instant now, Effects out) {
+  void restore(PeerId peer, Transport transport, Instant now, Effects out) {
     if (transport.compareTo(config.preferred()) > 0) {
       of(peer).kept = Optional.of(transport);
       climbLater(of(peer), pauseAfter(0), now, out);
@@ -87,15 +87,15 @@ public final class Ladder {
 
   /** Begins a dial of a peer without a connection. */
   Climb begin(Optional<PeerId> expected, Instant now) {
-    Protocol first = expected.flatMap(this::kept).orElse(config.preferred());
+    Transport first = expected.flatMap(this::kept).orElse(config.preferred());
     expected.flatMap(this::find).ifPresent(results -> results.breaker.onTry(now));
     return new Climb(expected, attemptsFrom(first), Optional.empty(), now);
   }
 
-  private List<DialStep> attemptsFrom(Protocol first) {
+  private List<DialStep> attemptsFrom(Transport first) {
     if (usesOnlyLinks) {
       // Both are always tried, because a hub or a proxy may allow only one.
-      return first == Protocol.REST
+      return first == Transport.REST
           ? List.of(DialStep.UPGRADE, DialStep.STREAM)
           : List.of(DialStep.STREAM, DialStep.UPGRADE);
     }
@@ -163,7 +163,7 @@ public final class Ladder {
   /** A transport works. */
   void onWorks(PeerId peer, PeerAddress at, Climb climb, Instant now, Effects out) {
     TransportResults results = of(peer);
-    Protocol transport = climb.attempt.transport;
+    Transport transport = climb.attempt.transport;
     Duration took = Duration.between(climb.attemptBegun, now);
     results.tried(transport, true);
     results.took(transport, took);
@@ -199,8 +199,8 @@ public final class Ladder {
     String reason = climb.hasFailed() ? climb.story() + "; " + use : use;
     Optional<Instant> next =
         results.climbAt.equals(Instant.MAX) ? Optional.empty() : Optional.of(results.climbAt);
-    Protocol transport = results.kept.orElse(climb.attempt.transport);
-    out.publish(new NodeEvent.RungChosen(peer, at, transport, reason, next));
+    Transport transport = results.kept.orElse(climb.attempt.transport);
+    out.publish(new NodeEvent.TransportChosen(peer, at, transport, reason, next));
   }
 
   /** No transport works. */
@@ -250,7 +250,7 @@ public final class Ladder {
         && !results.sendsHellos
         && !usesOnlyLinks) {
       results.shortLives = 0;
-      results.kept = Optional.of(Protocol.GRPC);
+      results.kept = Optional.of(Transport.GRPC);
       climbLater(results, pauseAfter(results.shortFallbacks++), now, out);
       String reason =
           MAX_SHORT_LIVES
@@ -258,8 +258,8 @@ public final class Ladder {
               + Climb.seconds(Link.SHORT_LIFE)
               + "; unary is tried first";
       out.publish(
-          new NodeEvent.RungChosen(
-              link.peer, link.dialled.get(), Protocol.GRPC, reason, Optional.of(results.climbAt)));
+          new NodeEvent.TransportChosen(
+              link.peer, link.dialled.get(), Transport.GRPC, reason, Optional.of(results.climbAt)));
     }
   }
 
@@ -274,12 +274,12 @@ public final class Ladder {
   }
 
   /** A call on this transport ended. */
-  void onCalled(PeerId peer, Protocol transport, boolean answered) {
+  void onCalled(PeerId peer, Transport transport, boolean answered) {
     of(peer).tried(transport, answered);
   }
 
   /** A round trip on this transport was measured. */
-  void onRoundTrip(PeerId peer, Protocol transport, Duration took) {
+  void onRoundTrip(PeerId peer, Transport transport, Duration took) {
     of(peer).took(transport, took);
   }
 
@@ -345,12 +345,12 @@ public final class Ladder {
   }
 
   /** The last working transport to this peer. */
-  public Optional<Protocol> kept(PeerId peer) {
+  public Optional<Transport> kept(PeerId peer) {
     return find(peer).flatMap(results -> results.kept);
   }
 
   /** The transports to this peer that were tried, with their results. */
-  public List<NodeStatus.Way> view(PeerId peer) {
+  public List<NodeStatus.TransportTries> view(PeerId peer) {
     return find(peer).map(TransportResults::view).orElse(List.of());
   }
 }

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.link;
 
 import dev.sorcha.peer.core.model.Check;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
@@ -20,7 +20,7 @@ import java.time.Duration;
  */
 @RecordBuilder
 public record LadderConfig(
-    Protocol preferred,
+    Transport preferred,
     Duration climbInterval,
     Duration retryDelay,
     int maxRetries,
@@ -31,7 +31,7 @@ public record LadderConfig(
   /** The defaults. */
   public static final LadderConfig DEFAULT =
       new LadderConfig(
-          Protocol.GRPC_STREAM,
+          Transport.GRPC_STREAM,
           Duration.ofMinutes(10),
           Duration.ofSeconds(5),
           3,

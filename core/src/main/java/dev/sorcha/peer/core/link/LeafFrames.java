@@ -83,7 +83,7 @@ public final class LeafFrames {
           Frame.Large.Piece _,
           Frame.Large.Lacks _ ->
           Sender.HUB;
-      case Frame.History.AskStreams _, Frame.History.StreamsPassed _ -> Sender.BOTH;
+      case Frame.History.AskStrands _, Frame.History.StrandsPassed _ -> Sender.BOTH;
 
       // Hints follow the same two ways: a leaf offers its outbox, and reads its topics.
       case Frame.History.AskHints ask -> ask.read().isPresent() ? Sender.LEAF : Sender.HUB;

@@ -7,7 +7,7 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -84,7 +84,7 @@ final class Link {
     this.host = up.host();
     this.direction = up.direction();
     this.dialled = up.dialled();
-    this.isUpgraded = up.transport() == Protocol.REST;
+    this.isUpgraded = up.transport() == Transport.REST;
     this.upSince = now;
     this.heardAt = now;
     this.readAt = now;

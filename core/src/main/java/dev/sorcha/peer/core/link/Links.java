@@ -15,7 +15,7 @@ import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ public final class Links implements Router {
   private Optional<Fallback> fallbackOf(PeerId peer) {
     if (unary.route(peer) instanceof Route.Unary(var at, var transport)) {
       return Optional.of(
-          new Fallback(at, transport == Protocol.REST ? DialStep.REST : DialStep.UNARY));
+          new Fallback(at, transport == Transport.REST ? DialStep.REST : DialStep.UNARY));
     }
     return streams
         .primary(peer)
@@ -210,7 +210,7 @@ public final class Links implements Router {
   // Calls.
 
   /** Adds a peer that answers unary calls at this address but opens no stream. */
-  public LinkOutcome addUnary(PeerId peer, PeerAddress at, Protocol transport) {
+  public LinkOutcome addUnary(PeerId peer, PeerAddress at, Transport transport) {
     if (peer.equals(self) || streams.isLinked(peer) || !unary.add(peer, at, transport)) {
       return LinkOutcome.UNCHANGED;
     }
@@ -269,10 +269,10 @@ public final class Links implements Router {
 
   /** A round trip to a peer was measured. */
   public void onRoundTrip(PeerId peer, Duration took) {
-    Protocol transport =
+    Transport transport =
         streams
             .primary(peer)
-            .map(link -> link.isUpgraded ? Protocol.REST : Protocol.GRPC_STREAM)
+            .map(link -> link.isUpgraded ? Transport.REST : Transport.GRPC_STREAM)
             .orElseGet(() -> transport(peer));
     ladder.onRoundTrip(peer, transport, took);
   }
@@ -289,15 +289,15 @@ public final class Links implements Router {
   }
 
   @Override
-  public Protocol transport(PeerId peer) {
+  public Transport transport(PeerId peer) {
     if (unary.route(peer) instanceof Route.Unary(var at, var transport)) {
       return transport;
     }
     // Hubs refuse the REST calls of a leaf.
     return ladder
         .kept(peer)
-        .filter(kept -> kept == Protocol.REST && !leaves.isSelfLeaf())
-        .orElse(Protocol.GRPC);
+        .filter(kept -> kept == Transport.REST && !leaves.isSelfLeaf())
+        .orElse(Transport.GRPC);
   }
 
   /** Whether there is a stream to this peer, ready or not, or a dial in flight that expects it. */
@@ -314,7 +314,7 @@ public final class Links implements Router {
   public String pathOf(PeerId peer) {
     return switch (route(peer)) {
       case Route.Stream stream -> streams.primary(peer).orElseThrow().path();
-      case Route.Unary(var at, var transport) -> transport == Protocol.REST ? "rest" : "unary";
+      case Route.Unary(var at, var transport) -> transport == Transport.REST ? "rest" : "unary";
       case Route.None none -> "";
     };
   }

@@ -2,7 +2,7 @@ package dev.sorcha.peer.core.link;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.model.Durations;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.Optional;
 final class TransportResults {
 
   /** The last working transport; empty if none has worked. */
-  Optional<Protocol> kept = Optional.empty();
+  Optional<Transport> kept = Optional.empty();
 
   /** Time of the next try of better transports. */
   Instant climbAt = Instant.MAX;
@@ -37,7 +37,7 @@ final class TransportResults {
 
   final Breaker breaker;
 
-  private final Map<Protocol, Quality> qualities = new EnumMap<>(Protocol.class);
+  private final Map<Transport, Quality> qualities = new EnumMap<>(Transport.class);
 
   /** The original services' connection quality. */
   private static final class Quality {
@@ -50,14 +50,14 @@ final class TransportResults {
     this.breaker = new Breaker(config);
   }
 
-  void tried(Protocol transport, boolean worked) {
+  void tried(Transport transport, boolean worked) {
     Quality quality = quality(transport);
     quality.tried++;
     quality.worked += worked ? 1 : 0;
   }
 
   /** Updates the smoothed round trip, in which the newest value has a weight of 1/8 (RFC 6298). */
-  void took(Protocol transport, Duration time) {
+  void took(Transport transport, Duration time) {
     Quality quality = quality(transport);
     quality.latency =
         Optional.of(
@@ -67,14 +67,16 @@ final class TransportResults {
                 .orElse(time));
   }
 
-  private Quality quality(Protocol transport) {
+  private Quality quality(Transport transport) {
     return qualities.computeIfAbsent(transport, unseen -> new Quality());
   }
 
-  List<NodeStatus.Way> view() {
-    List<NodeStatus.Way> ways = new ArrayList<>();
+  List<NodeStatus.TransportTries> view() {
+    List<NodeStatus.TransportTries> transports = new ArrayList<>();
     qualities.forEach((transport, quality) ->
-        ways.add(new NodeStatus.Way(transport, quality.tried, quality.worked, quality.latency)));
-    return ways;
+        transports.add(
+            new NodeStatus.TransportTries(
+                transport, quality.tried, quality.worked, quality.latency)));
+    return transports;
   }
 }

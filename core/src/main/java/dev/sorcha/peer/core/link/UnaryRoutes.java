@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Router.Route;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -53,7 +53,7 @@ final class UnaryRoutes {
   /**
    * Adds or updates the route to a peer. Returns whether the peer had no route and there was room.
    */
-  boolean add(PeerId peer, PeerAddress at, Protocol transport) {
+  boolean add(PeerId peer, PeerAddress at, Transport transport) {
     if (!routes.containsKey(peer) && routes.size() >= max) {
       return false;
     }

@@ -28,7 +28,7 @@ import java.util.Set;
  * at a time. A member without a stream pulls in the same way, and then uploads the buckets that
  * still differ, because the other side may be unable to call it.
  *
- * <p>The caller passes only peers that have shown a certificate, so strangers learn no names.
+ * <p>The caller passes only peers that have shown a certificate, so outsiders learn no names.
  */
 public final class Replication {
 

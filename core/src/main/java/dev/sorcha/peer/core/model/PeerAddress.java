@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 
 /**
  * The address at which a peer listens: a TCP port, or the URL of a WebSocket. Only operators and
- * the members of a closed network may give names or URLs. Otherwise a stranger could make this node
- * resolve any name (threat A10).
+ * the members of a closed network may give names or URLs. Otherwise an outsider could make this
+ * node resolve any name (threat A10).
  *
  * @param host IP literal without brackets, or a DNS name, 1 to 255 characters; IPv6 in canonical
  *     form

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param id the peer
  * @param host IP literal or DNS name, or empty for "the address that you see"
  * @param port port of the peer, or 0 if it cannot be dialled
- * @param protocols the original services' {@code supported_protocols}, at most 8
+ * @param transports the original services' {@code supported_protocols}, at most 8
  * @param capabilities capabilities of the peer
  * @param path as in {@link PeerAddress}: empty unless the peer is reached by a WebSocket
  */
@@ -17,7 +17,7 @@ public record PeerInfo(
     PeerId id,
     String host,
     int port,
-    List<Protocol> protocols,
+    List<Transport> transports,
     Capabilities capabilities,
     String path) {
 
@@ -29,13 +29,13 @@ public record PeerInfo(
       throw new IllegalArgumentException(
           "host: " + host.length() + " characters (expected: <= 255)");
     }
-    protocols = List.copyOf(protocols);
+    transports = List.copyOf(transports);
   }
 
   /** Describes a peer that is not reached by a WebSocket. */
   public PeerInfo(
-      PeerId id, String host, int port, List<Protocol> protocols, Capabilities capabilities) {
-    this(id, host, port, protocols, capabilities, "");
+      PeerId id, String host, int port, List<Transport> transports, Capabilities capabilities) {
+    this(id, host, port, transports, capabilities, "");
   }
 
   /** Whether the description holds a complete address. */
@@ -50,17 +50,17 @@ public record PeerInfo(
 
   /** A copy with another host, such as the observed one. */
   public PeerInfo withHost(String observed) {
-    return new PeerInfo(id, observed, port, protocols, capabilities);
+    return new PeerInfo(id, observed, port, transports, capabilities);
   }
 
   /** A copy with another address. */
   public PeerInfo at(PeerAddress address) {
     return new PeerInfo(
-        id, address.host(), address.port(), protocols, capabilities, address.path());
+        id, address.host(), address.port(), transports, capabilities, address.path());
   }
 
   /** A copy with other capabilities. */
   public PeerInfo with(Capabilities others) {
-    return new PeerInfo(id, host, port, protocols, others, path);
+    return new PeerInfo(id, host, port, transports, others, path);
   }
 }

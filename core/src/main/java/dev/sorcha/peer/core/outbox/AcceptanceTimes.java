@@ -1,6 +1,6 @@
 package dev.sorcha.peer.core.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState;
 import java.time.Instant;
 import java.util.stream.LongStream;
@@ -23,7 +23,7 @@ final class AcceptanceTimes {
             .filter(row -> row.acceptedAt().isAfter(now))
             .mapToLong(StoredState.OutboxRow::sequence);
     LongStream onDisk =
-        stored.backlog().stream()
+        stored.spill().stream()
             .filter(group -> group.oldest().isAfter(now))
             .mapToLong(group -> group.firstSequence() + group.count() - 1);
     futureThrough = LongStream.concat(inMemory, onDisk).max().orElse(-1);
@@ -34,7 +34,7 @@ final class AcceptanceTimes {
     return isRestored && saved.isAfter(startedAt) ? startedAt : saved;
   }
 
-  Instant of(BacklogGroup group) {
+  Instant of(SpillGroup group) {
     return of(group.firstSequence(), group.oldest());
   }
 }

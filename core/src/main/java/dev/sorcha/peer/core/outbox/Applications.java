@@ -23,7 +23,7 @@ final class Applications {
   /** Far more than a node has API tokens. */
   private static final int MAX_REMEMBERED = 1_000;
 
-  private final OutboxBacklog backlog;
+  private final OutboxSpill spill;
 
   /** The entries in memory, and the submissions on their way to the disk. */
   private final Map<OutboxAccount, OutboxUsage> inMemory = new LinkedHashMap<>();
@@ -31,8 +31,8 @@ final class Applications {
   /** The oldest request comes first. */
   private final LinkedHashMap<OutboxAccount, Instant> lastAsked = new LinkedHashMap<>();
 
-  Applications(OutboxBacklog backlog) {
-    this.backlog = backlog;
+  Applications(OutboxSpill spill) {
+    this.spill = spill;
   }
 
   /** An application submits a transaction, which may be refused. */
@@ -49,7 +49,7 @@ final class Applications {
     OutboxUsage.ofEntry(sizeBytes).addTo(inMemory, account);
   }
 
-  /** A transaction has left the outbox, or has joined the backlog. */
+  /** A transaction has left the outbox, or has joined the spill. */
   void remove(OutboxAccount account, int sizeBytes) {
     OutboxUsage.ofEntry(sizeBytes).negated().addTo(inMemory, account);
   }
@@ -57,7 +57,7 @@ final class Applications {
   OutboxUsage usageOf(OutboxAccount account) {
     return inMemory
         .getOrDefault(account, OutboxUsage.NONE)
-        .plus(backlog.usage().getOrDefault(account, OutboxUsage.NONE));
+        .plus(spill.usage().getOrDefault(account, OutboxUsage.NONE));
   }
 
   /** The usage of both accounts of an application. */
@@ -78,6 +78,6 @@ final class Applications {
   }
 
   private Stream<OutboxAccount> withEntries() {
-    return Stream.concat(inMemory.keySet().stream(), backlog.usage().keySet().stream());
+    return Stream.concat(inMemory.keySet().stream(), spill.usage().keySet().stream());
   }
 }

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.core.outbox;
 
 import dev.sorcha.peer.core.boundary.Announcement;
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.DeclineReason;
@@ -10,6 +9,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerId;
@@ -68,7 +68,7 @@ public final class CustodyQueue {
   private final PeerSnapshot peers;
   private final RandomGenerator random;
   private final DeadLetters dead;
-  private final OutboxBacklog backlog;
+  private final OutboxSpill spill;
   private final CustodyRule rule;
   private final CopyCallers callers;
   private final Entries entries;
@@ -89,10 +89,10 @@ public final class CustodyQueue {
       Entries entries,
       DeadLetters dead,
       Lanes lanes,
-      OutboxBacklog backlog,
+      OutboxSpill spill,
       CopyCallers callers) {
     this.callers = callers;
-    this.backlog = backlog;
+    this.spill = spill;
     this.config = config;
     this.peers = peers;
     this.random = random;
@@ -120,7 +120,7 @@ public final class CustodyQueue {
   }
 
   /**
-   * Returns an entry from the backlog to memory.
+   * Returns an entry from the spill to memory.
    *
    * @param isResubmitted whether it is being submitted again, and so needs new acknowledgements
    */
@@ -159,7 +159,7 @@ public final class CustodyQueue {
 
   private void enqueue(Entry entry) {
     // The entry is part of the window's count already.
-    if (entry.isDurable() && (isBehindBacklog() || unsentInWindow() > config.window())) {
+    if (entry.isDurable() && (isBehindSpill() || unsentInWindow() > config.window())) {
       lanes.holdBack(entry);
     } else {
       lanes.ready(entry);
@@ -167,8 +167,8 @@ public final class CustodyQueue {
   }
 
   /** Whether a new entry would have to wait for older ones outside the window. */
-  boolean isBehindBacklog() {
-    return backlog.firstUnsent() < Long.MAX_VALUE || !lanes.heldBack().isEmpty();
+  boolean isBehindSpill() {
+    return spill.firstUnsent() < Long.MAX_VALUE || !lanes.heldBack().isEmpty();
   }
 
   /**
@@ -182,13 +182,13 @@ public final class CustodyQueue {
   /** Moves entries into the window in order, unless older ones are still on disk. */
   void admitHeldBack() {
     while (!lanes.heldBack().isEmpty()
-        && lanes.heldBack().getFirst().sequence < backlog.firstUnsent()
+        && lanes.heldBack().getFirst().sequence < spill.firstUnsent()
         && unsentInWindow() < config.window()) {
       lanes.ready(lanes.heldBack().getFirst());
     }
   }
 
-  /** Removes an entry from memory, and returns what the backlog must know of it. */
+  /** Removes an entry from memory, and returns what the spill must know of it. */
   StoredState.OutboxRow defer(Entry entry) {
     entries.forget(entry);
     lanes.remove(entry);
@@ -196,8 +196,8 @@ public final class CustodyQueue {
     return entry.asRow(peers::groupOf);
   }
 
-  /** The copies of a group of the backlog that still count. */
-  Holders holdersOf(BacklogGroup group) {
+  /** The copies of a group of the spill that still count. */
+  Holders holdersOf(SpillGroup group) {
     Holders holders = new Holders(group.oldest());
     valid(group.holders()).forEach(it -> holders.custody(it.peer(), it.group(), it.since()));
     return holders;
@@ -786,7 +786,7 @@ public final class CustodyQueue {
   }
 
   private void arm(Instant now, Effects out) {
-    if (!timerArmed && (entries.size() > 0 || !backlog.isEmpty())) {
+    if (!timerArmed && (entries.size() > 0 || !spill.isEmpty())) {
       timerArmed = true;
       dueAt = now.plus(TICK);
       out.schedule(TICK, new Timer.ReannounceDue());

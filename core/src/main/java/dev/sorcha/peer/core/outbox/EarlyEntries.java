@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.util.Map;
@@ -9,25 +9,25 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Finds the entries that hints announce ahead of their turn, in memory or in the backlog. */
+/** Finds the entries that hints announce ahead of their turn, in memory or in the spill. */
 public final class EarlyEntries {
 
   /**
-   * Taking entries from the middle of the backlog splits one of the store's 8,192 ranges, and they
+   * Taking entries from the middle of the spill splits one of the store's 8,192 ranges, and they
    * may return as a range of their own. This leaves the store some for new entries.
    */
   private static final int MAX_SPLITS = 3_500;
 
   private final Entries entries;
-  private final OutboxBacklog backlog;
+  private final OutboxSpill spill;
   private final Predicate<TxId> isSaving;
 
-  /** The first and last sequence of each run that was taken from the unsent part of the backlog. */
+  /** The first and last sequence of each run that was taken from the unsent part of the spill. */
   private final TreeMap<Long, Long> splits = new TreeMap<>();
 
-  EarlyEntries(Entries entries, OutboxBacklog backlog, Predicate<TxId> isSaving) {
+  EarlyEntries(Entries entries, OutboxSpill spill, Predicate<TxId> isSaving) {
     this.entries = entries;
-    this.backlog = backlog;
+    this.spill = spill;
     this.isSaving = isSaving;
   }
 
@@ -39,20 +39,20 @@ public final class EarlyEntries {
   }
 
   private long firstOnDisk() {
-    return backlog.groups().stream()
-        .mapToLong(BacklogGroup::firstSequence)
-        .reduce(backlog.firstUnsent(), Math::min);
+    return spill.groups().stream()
+        .mapToLong(SpillGroup::firstSequence)
+        .reduce(spill.firstUnsent(), Math::min);
   }
 
   /** False until the ordinary pass has come past some of the entries that were taken early. */
   public boolean hasRoom() {
-    splits.headMap(backlog.firstUnsent()).clear();
+    splits.headMap(spill.firstUnsent()).clear();
     return splits.size() < MAX_SPLITS;
   }
 
-  /** Continues once a submission is in memory, or is known not to be in the backlog. */
+  /** Continues once a submission is in memory, or is known not to be in the spill. */
   public void load(TxId id, long sequence, Effects out, Consumer<Effects> then) {
-    if (sequence > backlog.firstUnsent()) {
+    if (sequence > spill.firstUnsent()) {
       Map.Entry<Long, Long> before = splits.floorEntry(sequence);
       long first = before != null && before.getValue() + 1 >= sequence ? before.getKey() : sequence;
       splits.merge(first, sequence, Math::max);
@@ -60,7 +60,7 @@ public final class EarlyEntries {
     if (sequence < firstOnDisk() || entries.receipt(id).isPresent()) {
       then.accept(out);
     } else {
-      backlog.takeOne(id, (_, _, next) -> then.accept(next), out);
+      spill.takeOne(id, (_, _, next) -> then.accept(next), out);
     }
   }
 

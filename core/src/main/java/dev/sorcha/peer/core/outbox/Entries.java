@@ -152,7 +152,7 @@ final class Entries {
     return byId.sequencedValues();
   }
 
-  /** An entry from the backlog comes into memory late, but has a low sequence. */
+  /** An entry from the spill comes into memory late, but has a low sequence. */
   Optional<Entry> oldest() {
     return Stream.concat(
             Stream.ofNullable(byId.firstEntry()).map(Map.Entry::getValue),

@@ -61,7 +61,7 @@ final class Entry {
   /** The number of batches whose submitters wait for its copies. */
   int waitingBatches;
 
-  /** Whether the store has refused it for the backlog. */
+  /** Whether the store has refused it for the spill. */
   boolean staysInMemory;
 
   /** Whether it could not be offered when it was accepted. Such entries keep their order. */
@@ -142,7 +142,7 @@ final class Entry {
     return entry;
   }
 
-  /** Whether the backlog can describe it, and no caller holds on to this object. */
+  /** Whether the spill can describe it, and no caller holds on to this object. */
   boolean isDeferrable() {
     return isDurable()
         && attempts == 0

@@ -312,7 +312,7 @@ public final class Intake {
     if (saved == null
         || saved.body == null
         || saved.waitsForFsync
-        || queue.isBehindBacklog()
+        || queue.isBehindSpill()
         || entries.get(id) != null
         || dead.find(id).isPresent()) {
       return Optional.empty();

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.core.outbox;
 
 import dev.sorcha.peer.core.boundary.Announcement;
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.DeadLetter;
 import dev.sorcha.peer.core.boundary.DeadLetterMatch;
@@ -11,6 +10,7 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.Check;
@@ -41,7 +41,7 @@ import java.util.random.RandomGenerator;
  * SoleHubOverflow}.
  *
  * <p>Only the disk limits its length. {@link Paging} keeps a window of the entries in memory, and
- * the rest in the {@link OutboxBacklog}.
+ * the rest in the {@link OutboxSpill}.
  *
  * <p>This class handles operators. Submissions go to {@link #intake}, and events from peers to
  * {@link #custody}.
@@ -58,7 +58,7 @@ public final class Outbox {
   private final CopyCallers callers = new CopyCallers();
   private final OutboxRoom room;
   private final Intake intake;
-  private final OutboxBacklog backlog = new OutboxBacklog();
+  private final OutboxSpill spill = new OutboxSpill();
   private final Lanes lanes;
   private final Paging paging;
   private final SoleHubOverflow overflow;
@@ -75,7 +75,7 @@ public final class Outbox {
     /**
      * Whether a transaction may be offered now.
      *
-     * @param backlog the number of transactions in line, if this one has had to wait; otherwise 0
+     * @param spill the number of transactions in line, if this one has had to wait; otherwise 0
      */
     boolean mayOffer(Announcement what, int backlog);
   }
@@ -96,11 +96,11 @@ public final class Outbox {
     this.config = config;
     this.dead = new DeadLetters(config.maxDead(), config.maxDeadBytes());
     this.peers = peers;
-    Applications applications = new Applications(backlog);
+    Applications applications = new Applications(spill);
     this.entries = new Entries(config.receipts(), applications);
     this.lanes = new Lanes(config);
-    this.queue = new CustodyQueue(config, peers, random, entries, dead, lanes, backlog, callers);
-    this.room = new OutboxRoom(config, hasPriorityTopics, entries, dead, backlog, applications);
+    this.queue = new CustodyQueue(config, peers, random, entries, dead, lanes, spill, callers);
+    this.room = new OutboxRoom(config, hasPriorityTopics, entries, dead, spill, applications);
     this.intake = new Intake(room, entries, dead, queue, callers, drain);
     this.paging =
         new Paging(
@@ -108,10 +108,10 @@ public final class Outbox {
             entries,
             lanes,
             queue,
-            backlog,
+            spill,
             peers,
             id -> intake.isSaving(id) || callers.isAwaited(id));
-    this.early = new EarlyEntries(entries, backlog, intake::isSaving);
+    this.early = new EarlyEntries(entries, spill, intake::isSaving);
     this.overflow = new SoleHubOverflow(room, entries, queue, paging);
   }
 
@@ -139,16 +139,16 @@ public final class Outbox {
   public void onStarted(StoredState stored, Instant now, Effects out) {
     times.onStarted(stored, now);
     stored.dead().forEach(dead::add);
-    backlog.onStarted(stored.backlog());
+    spill.onStarted(stored.spill());
     queue.onStarted(stored.outbox(), now, out);
   }
 
-  /** The store has answered a request for the backlog. */
-  public void onBacklogAnswered(Input.BacklogAnswered response, Instant now, Effects out) {
-    if (response.backlog().isEmpty()) {
+  /** The store has answered a request for the spill. */
+  public void onSpillAnswered(Input.SpillAnswered response, Instant now, Effects out) {
+    if (response.spill().isEmpty()) {
       paging.onFailed();
     }
-    backlog.onAnswered(response, (rows, isRefused) -> restore(rows, isRefused, now, out), now, out);
+    spill.onAnswered(response, (rows, isRefused) -> restore(rows, isRefused, now, out), now, out);
   }
 
   private void restore(List<OutboxRow> rows, boolean isRefused, Instant now, Effects out) {
@@ -157,12 +157,12 @@ public final class Outbox {
     }
   }
 
-  /** Continues once a transaction is in memory, or is known not to be in the backlog. */
+  /** Continues once a transaction is in memory, or is known not to be in the spill. */
   public void whenLoaded(TxId id, Instant now, Effects out, BiConsumer<Instant, Effects> then) {
-    if (backlog.isEmpty() || entries.receipt(id).isPresent()) {
+    if (spill.isEmpty() || entries.receipt(id).isPresent()) {
       then.accept(now, out);
     } else {
-      backlog.takeOne(id, (_, later, next) -> then.accept(later, next), out);
+      spill.takeOne(id, (_, later, next) -> then.accept(later, next), out);
     }
   }
 
@@ -315,14 +315,14 @@ public final class Outbox {
     return dead.page(match, after, max);
   }
 
-  /** Lists the entries after a sequence, from memory and from the backlog. */
+  /** Lists the entries after a sequence, from memory and from the spill. */
   public void list(long after, int max, Instant now, Effects out, Reply<Report.Waiting> reply) {
-    OutboxBacklog.Callback merge =
+    OutboxSpill.Callback merge =
         (rows, later, next) -> reply.accept(page(after, max, rows), later, next);
-    if (backlog.isEmpty()) {
+    if (spill.isEmpty()) {
       merge.onAnswered(List.of(), now, out);
     } else {
-      backlog.list(after, max + 1, merge, out);
+      spill.list(after, max + 1, merge, out);
     }
   }
 
@@ -344,8 +344,7 @@ public final class Outbox {
     Optional<Entry> inMemory = entries.oldest();
     Optional<Instant> oldest = inMemory.map(it -> times.of(it.sequence, it.receipt.acceptedAt));
     boolean isPeerMissing = inMemory.filter(it -> it.isPeerMissing(peers)).isPresent();
-    BacklogGroup onDisk =
-        backlog.isEmpty() ? null : backlog.groups().stream().findFirst().orElse(null);
+    SpillGroup onDisk = spill.isEmpty() ? null : spill.groups().stream().findFirst().orElse(null);
     if (onDisk != null && oldest.filter(times.of(onDisk)::isAfter).isEmpty()) {
       oldest = Optional.of(times.of(onDisk));
       isPeerMissing = !onDisk.holders().isEmpty() && !queue.canProceed(queue.holdersOf(onDisk));
@@ -369,12 +368,12 @@ public final class Outbox {
     return hasUnsentOnDisk() || lanes.hasUnofferedBacklog();
   }
 
-  /** Whether the backlog has entries that no peer has stored. */
+  /** Whether the spill has entries that no peer has stored. */
   public boolean hasUnsentOnDisk() {
-    return backlog.firstUnsent() < Long.MAX_VALUE;
+    return spill.firstUnsent() < Long.MAX_VALUE;
   }
 
-  /** Whether the transaction is an entry in memory. One in the backlog does not count. */
+  /** Whether the transaction is an entry in memory. One in the spill does not count. */
   public boolean contains(TxId id) {
     return entries.get(id) != null;
   }
@@ -402,7 +401,7 @@ public final class Outbox {
     return room.size();
   }
 
-  /** The status of a transaction that is not in the backlog; see {@link #whenLoaded}. */
+  /** The status of a transaction that is not in the spill; see {@link #whenLoaded}. */
   public Report.TransactionStatus statusOf(TxId id, boolean held) {
     return dead.find(id)
         .map(letter -> status(letter, held))
@@ -428,7 +427,7 @@ public final class Outbox {
   public void checkInvariants() {
     entries.checkInvariants();
     lanes.checkInvariants(entries.values());
-    backlog.checkInvariants(entries);
+    spill.checkInvariants(entries);
     for (Entry entry : entries.values()) {
       Check.invariant(dead.find(entry.id).isEmpty(), "no entry is also a dead letter");
     }

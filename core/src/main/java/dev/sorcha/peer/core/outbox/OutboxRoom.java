@@ -23,7 +23,7 @@ final class OutboxRoom {
 
   /**
    * The limit for entries in memory, at about 500 bytes each. Only entries that cannot go to the
-   * backlog come near it, such as those that callers wait for.
+   * spill come near it, such as those that callers wait for.
    */
   private static final int MAX_IN_MEMORY = 110_000;
 
@@ -56,7 +56,7 @@ final class OutboxRoom {
 
   private final Entries entries;
   private final DeadLetters dead;
-  private final OutboxBacklog backlog;
+  private final OutboxSpill spill;
   private final Applications applications;
 
   /** Admitted submissions that are not entries yet. */
@@ -72,14 +72,14 @@ final class OutboxRoom {
       boolean hasPriorityTopics,
       Entries entries,
       DeadLetters dead,
-      OutboxBacklog backlog,
+      OutboxSpill spill,
       Applications applications) {
     this.hasPriorityTopics = hasPriorityTopics;
     this.whole = config;
     this.config = hasPriorityTopics ? config.withoutReserve() : config;
     this.entries = entries;
     this.dead = dead;
-    this.backlog = backlog;
+    this.spill = spill;
     this.applications = applications;
   }
 
@@ -246,7 +246,7 @@ final class OutboxRoom {
 
   /** The number of entries, in memory and on disk. */
   int size() {
-    return entries.size() + backlog.size();
+    return entries.size() + spill.size();
   }
 
   /**
@@ -283,11 +283,11 @@ final class OutboxRoom {
 
   /** Entries that a peer has stored. They do not count against the limit. */
   int copied() {
-    return entries.copied() + backlog.copied();
+    return entries.copied() + spill.copied();
   }
 
   /** The size of all entries and dead letters. */
   long bytes() {
-    return entries.bytes() + backlog.bytes() + dead.bytes();
+    return entries.bytes() + spill.bytes() + dead.bytes();
   }
 }

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.core.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -16,14 +16,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides which entries are in memory and which in the {@link OutboxBacklog}.
+ * Decides which entries are in memory and which in the {@link OutboxSpill}.
  *
  * <p>Memory has a window of entries that no peer has stored, and another of entries that need
- * further copies. Entries beyond the windows go to the backlog, and so do those that wait for a
+ * further copies. Entries beyond the windows go to the spill, and so do those that wait for a
  * missing peer. They return in pages, oldest first, when a peer can take them or they have custody.
  *
- * <p>An entry stays in memory while a caller waits for it, and if the backlog cannot describe it,
- * as after a failed attempt. {@link OutboxRoom} limits the number of those.
+ * <p>An entry stays in memory while a caller waits for it, and if the spill cannot describe it, as
+ * after a failed attempt. {@link OutboxRoom} limits the number of those.
  */
 final class Paging {
 
@@ -35,7 +35,7 @@ final class Paging {
   private final Entries entries;
   private final Lanes lanes;
   private final CustodyQueue queue;
-  private final OutboxBacklog backlog;
+  private final OutboxSpill spill;
   private final PeerSnapshot peers;
   private final Predicate<TxId> isAwaited;
 
@@ -83,7 +83,7 @@ final class Paging {
       Entries entries,
       Lanes lanes,
       CustodyQueue queue,
-      OutboxBacklog backlog,
+      OutboxSpill spill,
       PeerSnapshot peers,
       Predicate<TxId> isAwaited) {
     this.window = config.window();
@@ -91,7 +91,7 @@ final class Paging {
     this.entries = entries;
     this.lanes = lanes;
     this.queue = queue;
-    this.backlog = backlog;
+    this.spill = spill;
     this.peers = peers;
     this.isAwaited = isAwaited;
     // Entries that leave the memory before the store's next checkpoint need no row.
@@ -115,23 +115,23 @@ final class Paging {
     }
     queue.admitHeldBack();
     deferEntries(isNewInterval, out);
-    if (!backlog.isEmpty() && !backlog.isTakingPage() && !hasFailed) {
+    if (!spill.isEmpty() && !spill.isTakingPage() && !hasFailed) {
       isSearchDue |= reachable != peers.reachable().size();
       reachable = peers.reachable().size();
       takePage(out);
     }
   }
 
-  /** Whether the backlog has entries before a sequence. If so, their first page is requested. */
+  /** Whether the spill has entries before a sequence. If so, their first page is requested. */
   boolean loadsOlderThan(long sequence, Effects out) {
-    Optional<BacklogGroup> oldest =
-        backlog.groups().stream()
-            .min(Comparator.comparingLong(BacklogGroup::firstSequence))
+    Optional<SpillGroup> oldest =
+        spill.groups().stream()
+            .min(Comparator.comparingLong(SpillGroup::firstSequence))
             .filter(group -> group.firstSequence() < sequence);
-    if (oldest.isPresent() && !backlog.isTakingPage() && !hasFailed) {
-      backlog.takePage(oldest.get(), page, out);
+    if (oldest.isPresent() && !spill.isTakingPage() && !hasFailed) {
+      spill.takePage(oldest.get(), page, out);
     }
-    return oldest.isPresent() || backlog.firstUnsent() < sequence;
+    return oldest.isPresent() || spill.firstUnsent() < sequence;
   }
 
   private void deferEntries(boolean isNewInterval, Effects out) {
@@ -139,12 +139,12 @@ final class Paging {
       defer(lanes.heldBack(), _ -> true, Integer.MAX_VALUE, out);
       heldBack.onScanned(lanes.heldBack().size());
     }
-    // Entries that stayed in memory would overtake older ones in the backlog when the peer returns.
-    boolean followsBacklog =
+    // Entries that stayed in memory would overtake older ones in the spill when the peer returns.
+    boolean followsSpill =
         isNewInterval
             && lanes.waitingCount() > 0
-            && backlog.groups().stream().anyMatch(group -> !group.holders().isEmpty());
-    if (waiting.isReached(lanes.waitingCount()) || followsBacklog) {
+            && spill.groups().stream().anyMatch(group -> !group.holders().isEmpty());
+    if (waiting.isReached(lanes.waitingCount()) || followsSpill) {
       defer(
           lanes.waiting(),
           it -> it.receipt.custody() > 0 && !queue.canProceed(it.receipt),
@@ -166,7 +166,7 @@ final class Paging {
 
   private void defer(Collection<Entry> candidates, Predicate<Entry> isMeant, int max, Effects out) {
     Set<TxId> requested = new LinkedHashSet<>();
-    backlog.forEachRequested(requested::add);
+    spill.forEachRequested(requested::add);
     List<Entry> leaving =
         candidates.stream()
             .filter(isMeant.and(Entry::isDeferrable))
@@ -178,21 +178,21 @@ final class Paging {
       rows.add(queue.defer(entry));
     }
     if (!rows.isEmpty()) {
-      backlog.defer(rows, out);
+      spill.defer(rows, out);
     }
   }
 
   private void takePage(Effects out) {
     if (wantsUnsent()) {
-      for (BacklogGroup group : backlog.groups()) {
+      for (SpillGroup group : spill.groups()) {
         if (group.holders().isEmpty()) {
-          backlog.takePage(group, page, out);
+          spill.takePage(group, page, out);
           return;
         }
       }
     }
     if (isSearchDue && entries.copied() <= window / 2) {
-      for (BacklogGroup group : backlog.groups()) {
+      for (SpillGroup group : spill.groups()) {
         if (!group.holders().isEmpty() && takeCopied(group, out)) {
           return;
         }
@@ -203,20 +203,20 @@ final class Paging {
 
   /** Half a window is more than may be in flight, so the line is busy while a page is read. */
   private boolean wantsUnsent() {
-    return backlog.firstUnsent() < Long.MAX_VALUE
+    return spill.firstUnsent() < Long.MAX_VALUE
         && lanes.unsent() <= window / 2
         && queue.unsentInWindow() + page <= window
         && !peers.reachable().isEmpty();
   }
 
-  private boolean takeCopied(BacklogGroup group, Effects out) {
+  private boolean takeCopied(SpillGroup group, Effects out) {
     Holders holders = queue.holdersOf(group);
     boolean hasCustody = queue.isHeldByEnough(holders);
     if (hasCustody ? releaseBudget <= 0 : !queue.canProceed(holders)) {
       return false;
     }
     releaseBudget -= hasCustody ? page : 0;
-    backlog.takePage(group, page, out);
+    spill.takePage(group, page, out);
     return true;
   }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
  * Keeps the outbox of a sole hub at most half full. No member could take custody of its entries, so
  * the oldest pass into ordinary retention, which keeps what leaves have yet to read.
  *
- * <p>The free half takes bursts while entries are read from the backlog.
+ * <p>The free half takes bursts while entries are read from the spill.
  */
 final class SoleHubOverflow {
   /** Limits the pause of the core and the store's queue when a full outbox begins to overflow. */

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 final class AddressRules {
 
-  /** Lower ports belong to other services. A stranger must not make this node dial them. */
+  /** Lower ports belong to other services. An outsider must not make this node dial them. */
   private static final int LOWEST_PORT = 1_024;
 
   /** Remembered addresses of this node: several interfaces and names. A guess. */

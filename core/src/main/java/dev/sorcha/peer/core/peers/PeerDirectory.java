@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -388,7 +388,7 @@ public final class PeerDirectory {
   }
 
   /** Keeps the last working transport of a peer. */
-  public void onTransportChanged(PeerId peer, Optional<Protocol> transport) {
+  public void onTransportChanged(PeerId peer, Optional<Transport> transport) {
     table
         .find(peer)
         .filter(row -> !row.transport.equals(transport))
@@ -562,7 +562,7 @@ public final class PeerDirectory {
               successor.get(),
               old.host(),
               old.port(),
-              old.protocols(),
+              old.transports(),
               old.capabilities(),
               old.path());
       table

@@ -4,8 +4,8 @@ import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Times;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -101,7 +101,7 @@ final class PeerRecord {
   Optional<Duration> distance = Optional.empty();
 
   /** The last working transport. */
-  Optional<Protocol> transport = Optional.empty();
+  Optional<Transport> transport = Optional.empty();
 
   /** When {@link #lastSeen} was last written to disk. */
   Instant savedSeen = Instant.MIN;

@@ -32,7 +32,7 @@ public final class HubQuestions {
   public void handOver(Effects out) {
     unanswered.forEach((hub, frame) -> {
       if (atIndex.putIfAbsent(hub, frame) == null) {
-        out.history(new Effect.CompareStreams(self, hub, frame.question()));
+        out.history(new Effect.CompareStrands(self, hub, frame.question()));
       }
     });
   }

@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.history.reading.FullRead;
 import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,13 +34,13 @@ import java.util.stream.Stream;
  * answer counts only if its sender's log was read fully afterwards. A failed read is no evidence,
  * so the topics get a result only if the logs of all other linked members were read too.
  *
- * <p>Nobody reads a leaf's log. It is asked only about its own streams, and answers for what has
+ * <p>Nobody reads a leaf's log. It is asked only about its own strands, and answers for what has
  * left its outbox.
  */
 public final class Inquiries {
 
   /**
-   * Only a leaf can answer for its streams, so a faster answer ends no inquiry before this time.
+   * Only a leaf can answer for its strands, so a faster answer ends no inquiry before this time.
    */
   private static final Duration LEAF_ANSWER_TIME = Duration.ofSeconds(2);
 
@@ -58,10 +58,10 @@ public final class Inquiries {
   /** See {@link Input.InquiryAsked} and {@link Report.Inquired}. */
   private record Request(
       Asker asker,
-      List<StreamMark> marks,
+      List<StrandMark> marks,
       boolean alwaysReads,
       boolean needsLog,
-      Predicate<StreamMark> mayStillArrive,
+      Predicate<StrandMark> mayStillArrive,
       BiConsumer<Optional<List<Long>>, Effects> onEnded) {}
 
   private static final class Inquiry {
@@ -71,7 +71,7 @@ public final class Inquiries {
     final LinkedHashMap<PeerId, List<Long>> answers = new LinkedHashMap<>();
     final LinkedHashMap<PeerId, FullRead> reads = new LinkedHashMap<>();
 
-    /** For each leaf that is asked, the indexes of the marks of its own streams. */
+    /** For each leaf that is asked, the indexes of the marks of its own strands. */
     final LinkedHashMap<PeerId, List<Integer>> ofLeaves = new LinkedHashMap<>();
 
     boolean isReading;
@@ -86,7 +86,7 @@ public final class Inquiries {
           && awaited.stream().anyMatch(ofLeaves::containsKey);
     }
 
-    List<StreamMark> marksFor(PeerId peer) {
+    List<StrandMark> marksFor(PeerId peer) {
       List<Integer> own = ofLeaves.get(peer);
       return own == null ? request.marks() : own.stream().map(request.marks()::get).toList();
     }
@@ -177,7 +177,7 @@ public final class Inquiries {
    * @param mayStillArrive whether a mark's messages may yet come, whatever the answers are
    */
   public void onAsked(
-      Input.InquiryAsked asked, Predicate<StreamMark> mayStillArrive, Instant now, Effects out) {
+      Input.InquiryAsked asked, Predicate<StrandMark> mayStillArrive, Instant now, Effects out) {
     end(Asker.TOPICS, Optional.empty(), out);
     requests.put(
         Asker.TOPICS,
@@ -198,7 +198,7 @@ public final class Inquiries {
 
   /** Asks the linked members, if there are any, and reads their logs whatever they answer. */
   public void askMembers(
-      List<StreamMark> marks, Consumer<Optional<List<Long>>> onEnded, Instant now, Effects out) {
+      List<StrandMark> marks, Consumer<Optional<List<Long>>> onEnded, Instant now, Effects out) {
     requests.put(
         Asker.LEAF_COMPARISON,
         new Request(
@@ -232,7 +232,7 @@ public final class Inquiries {
     }
   }
 
-  public void onAnswer(PeerId from, Frame.History.StreamsPassed answer) {
+  public void onAnswer(PeerId from, Frame.History.StrandsPassed answer) {
     OpenQuestion question = open.get(from);
     if (question == null || question.number() != answer.question()) {
       return;
@@ -310,13 +310,13 @@ public final class Inquiries {
   }
 
   private void ask(PeerId peer, Inquiry inquiry, Instant now, Effects out) {
-    List<StreamMark> marks = inquiry.marksFor(peer);
+    List<StrandMark> marks = inquiry.marksFor(peer);
     Duration sending =
-        LineActivity.slowestTime(marks.stream().mapToInt(StreamMark::sizeBytes).sum());
+        LineActivity.slowestTime(marks.stream().mapToInt(StrandMark::sizeBytes).sum());
     open.put(
         peer,
         new OpenQuestion(
             number, now.plus(sending).plus(config.silence()), inquiry.ofLeaves.containsKey(peer)));
-    out.send(peer, new Frame.History.AskStreams(number, marks));
+    out.send(peer, new Frame.History.AskStrands(number, marks));
   }
 }

@@ -10,7 +10,7 @@ import dev.sorcha.peer.core.history.Ages;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * One comparison of a hub with a leaf's streams of one origin, page by page.
+ * One comparison of a hub with a leaf's strands of one origin, page by page.
  *
  * <pre>
  *   SUMMARISE ─► CHECK ─► READ_LOGS ─► CHECK ─► FETCH ─► REPORT ─► the next page, or DONE
@@ -35,9 +35,9 @@ import java.util.stream.Stream;
  * <p>A page ends as soon as nothing of it is lacking. A step begins only at a tick, so no answer of
  * the leaf can cause more than one question and one task for the index in a second.
  *
- * <p>The leaf's own streams must rest before they are fetched, because its outbox may be delivering
+ * <p>The leaf's own strands must rest before they are fetched, because its outbox may be delivering
  * them. With priority topics, a first pass fetches only their small envelopes, even during a
- * backlog. It reports nothing, because the ordinary pass then covers all streams.
+ * backlog. It reports nothing, because the ordinary pass then covers all strands.
  */
 final class LeafComparison {
 
@@ -284,12 +284,12 @@ final class LeafComparison {
   }
 
   /** What the members are asked before their logs are read. */
-  List<StreamMark> marks() {
+  List<StrandMark> marks() {
     Comparison.Lacks found = lacks.orElseThrow();
     return found.lacks().stream()
         .map(Comparison.Lack::end)
         .map(end ->
-            new StreamMark(
+            new StrandMark(
                 found.origin(),
                 end.topic(),
                 end.epoch(),
@@ -313,7 +313,7 @@ final class LeafComparison {
     for (int i = 0; i < asked.size(); i++) {
       answers.put(asked.get(i).end(), passed.get().get(i));
     }
-    // A received stream has several ends, and only one was asked about.
+    // A received strand has several ends, and only one was asked about.
     targets =
         targets.stream()
             .map(Comparison.Target::end)

@@ -10,7 +10,7 @@ import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
@@ -23,12 +23,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Decides when a hub compares streams with its leaves: when a link opens, when it can store again,
+ * Decides when a hub compares strands with its leaves: when a link opens, when it can store again,
  * when it asks about a hole, when it learns of a further right to publish, and when the leaf loses
  * another hub.
  *
- * <p>The leaf's own streams come first. It then names the full members whose messages it has, and
- * the hub compares the streams of each as soon as it has no link to that member. It also compares
+ * <p>The leaf's own strands come first. It then names the full members whose messages it has, and
+ * the hub compares the strands of each as soon as it has no link to that member. It also compares
  * those of a restored member that asks for {@linkplain #witness witnesses}.
  *
  * <p>Invariants: no leaf waits for another one's answer. Each has at most one task at the index,
@@ -75,7 +75,7 @@ public final class LeafComparisons {
   }
 
   /** A question for the linked members, after which their logs are read. */
-  public record MemberQuestion(List<StreamMark> marks, Consumer<Optional<List<Long>>> onEnded) {}
+  public record MemberQuestion(List<StrandMark> marks, Consumer<Optional<List<Long>>> onEnded) {}
 
   private static final class Pause {
     OptionalInstant until = OptionalInstant.NONE;
@@ -146,7 +146,7 @@ public final class LeafComparisons {
   }
 
   /**
-   * Returns what a linked leaf has of an origin's stream beyond this hub. The first call requests
+   * Returns what a linked leaf has of an origin's strand beyond this hub. The first call requests
    * the comparison, and the result is empty until that has ended.
    */
   public Optional<Witness> witness(PeerId key, PeerId origin, String topic) {
@@ -178,7 +178,7 @@ public final class LeafComparisons {
   }
 
   /** The hub asks about a hole. Repeating the question causes no further comparison. */
-  public void onHole(PeerId key, StreamMark mark) {
+  public void onHole(PeerId key, StrandMark mark) {
     Leaf leaf = leaves.get(key);
     if (leaf != null && mark.time() > leaf.askedThrough) {
       leaf.askedThrough = mark.time();
@@ -186,8 +186,8 @@ public final class LeafComparisons {
     }
   }
 
-  /** Whether a leaf may still fill a hole in its stream, which must then not be given up. */
-  public boolean maySupply(PeerId key, StreamMark mark) {
+  /** Whether a leaf may still fill a hole in its strand, which must then not be given up. */
+  public boolean maySupply(PeerId key, StrandMark mark) {
     Leaf leaf = leaves.get(key);
     return leaf != null && mark.time() > leaf.comparedThrough;
   }
@@ -239,7 +239,7 @@ public final class LeafComparisons {
         .onTick(now, out)
         .ifPresent(task -> {
           atIndex.put(key, comparison);
-          out.history(new Effect.CompareStreams(key, key, task));
+          out.history(new Effect.CompareStrands(key, key, task));
         });
     boolean hasFailed = comparison.step() == LeafComparison.Step.FAILED;
     if (hasFailed || comparison.step() == LeafComparison.Step.DONE) {
@@ -293,7 +293,7 @@ public final class LeafComparisons {
     }
   }
 
-  /** The other member among whose streams this hub has requested an envelope from a leaf. */
+  /** The other member among whose strands this hub has requested an envelope from a leaf. */
   public Optional<PeerId> requestedOrigin(PeerId leaf, TxId id) {
     return running(leaf).filter(it -> it.awaits(id)).flatMap(LeafComparison::origin);
   }
@@ -312,13 +312,13 @@ public final class LeafComparisons {
    * Leaves take turns. The previous question must have ended.
    */
   public Optional<MemberQuestion> nextMemberQuestion() {
-    List<StreamMark> marks = new ArrayList<>();
+    List<StrandMark> marks = new ArrayList<>();
     Consumer<Optional<List<Long>>> onEnded = _ -> {};
     for (PeerId key : List.copyOf(leaves.keySet())) {
       Optional<LeafComparison> waiting =
           running(key).filter(it -> it.step() == LeafComparison.Step.READ_LOGS);
       int from = marks.size();
-      if (waiting.isPresent() && from + Comparison.MAX_STREAMS <= StreamMark.MAX_PER_QUESTION) {
+      if (waiting.isPresent() && from + Comparison.MAX_STREAMS <= StrandMark.MAX_PER_QUESTION) {
         marks.addAll(waiting.get().marks());
         int to = marks.size();
         onEnded =

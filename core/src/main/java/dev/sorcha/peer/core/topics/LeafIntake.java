@@ -58,7 +58,7 @@ public final class LeafIntake {
   /**
    * The same for a body that may be another member's.
    *
-   * @param requested the member among whose streams the hub has requested this body
+   * @param requested the member among whose strands the hub has requested this body
    */
   public Optional<Refusal> refusalOf(
       PeerId leaf, LeafRights rights, Optional<Origin> requested, TxId claimed, Transaction body) {

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * Tells a member where a restored origin's stream ends at this node, and for whom else that holds.
+ * Tells a member where a restored origin's strand ends at this node, and for whom else that holds.
  *
  * <p>Invariants: the index is asked after the witnesses are taken, so its ends include what this
  * node has fetched from them. It has at most one task for each asker and origin.

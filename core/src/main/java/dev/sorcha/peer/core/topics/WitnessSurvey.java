@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** One question to some linked members about a restored origin's stream, and their answers. */
+/** One question to some linked members about a restored origin's strand, and their answers. */
 public final class WitnessSurvey {
 
   /** A member of 0.5.0 never answers. Silence is no evidence, so it only ends the survey. */

@@ -7,7 +7,7 @@
  *       {@code LeafBodies} (docs/adr/0060). {@code LeafIntake} checks what a leaf submits, and
  *       {@code LeafComparisons} gets back what only a leaf still has.
  *   <li>{@code HubChoice} and {@code IdleMode} run on a leaf.
- *   <li>{@code Inquiries} and {@code StreamQuestions} find out whether a missing message can still
+ *   <li>{@code Inquiries} and {@code StrandQuestions} find out whether a missing message can still
  *       arrive.
  *   <li>{@code HintReader} and {@code HintServer} let priority topics overtake a backlog. A hint
  *       moves no cursor, and the outbox and the log reader deliver whatever it has not brought.

@@ -28,7 +28,7 @@ final class ChunkRequests {
 
   private final TransferConfig config;
   private final int maxBytes;
-  private final ChunkTransports ways;
+  private final ChunkTransports transports;
   private final Announcers announcers;
   private final Collection<Transfer> transfers;
 
@@ -42,12 +42,12 @@ final class ChunkRequests {
   ChunkRequests(
       TransferConfig config,
       int maxBytes,
-      ChunkTransports ways,
+      ChunkTransports transports,
       Announcers announcers,
       Collection<Transfer> transfers) {
     this.config = config;
     this.maxBytes = maxBytes;
-    this.ways = ways;
+    this.transports = transports;
     this.announcers = announcers;
     this.transfers = transfers;
   }
@@ -122,7 +122,7 @@ final class ChunkRequests {
           && used < config.sourcesAtOnce()
           && source.standing == Source.Standing.NEW
           && (doubtful || !announcers.isDoubtful(source.peer))
-          && ways.to(source.peer) instanceof ChunkTransports.Way.Link) {
+          && transports.to(source.peer) instanceof ChunkTransports.Choice.Link) {
         source.standing = Source.Standing.ASKED;
         source.since = now;
         used++;
@@ -170,7 +170,7 @@ final class ChunkRequests {
   }
 
   private void askParts(Transfer transfer, Source source, Instant now, Effects out) {
-    if (!(wayTo(source) instanceof ChunkTransports.Way.Ranges(var at))) {
+    if (!(choiceFor(source) instanceof ChunkTransports.Choice.Ranges(var at))) {
       return;
     }
     // Each chunk is a call, so the window does not grow.
@@ -185,11 +185,11 @@ final class ChunkRequests {
   /** Without a manifest, the first suitable peer is asked for the whole body. */
   private void askForAll(Transfer transfer, boolean doubtful, Instant now, Effects out) {
     for (Source source : transfer.sources.values()) {
-      ChunkTransports.Way way = wayTo(source);
+      ChunkTransports.Choice choice = choiceFor(source);
       if (source.standing != Source.Standing.NEW
           || (!doubtful && announcers.isDoubtful(source.peer))
-          || way instanceof ChunkTransports.Way.Link
-          || way instanceof ChunkTransports.Way.None) {
+          || choice instanceof ChunkTransports.Choice.Link
+          || choice instanceof ChunkTransports.Choice.None) {
         continue;
       }
       int size = Math.toIntExact(Math.min(source.sizeBytes, maxBytes));
@@ -203,7 +203,7 @@ final class ChunkRequests {
       source.standing = Source.Standing.SENDS;
       source.since = now;
       transfer.begin(out);
-      if (way instanceof ChunkTransports.Way.Stream(var at)) {
+      if (choice instanceof ChunkTransports.Choice.Stream(var at)) {
         out.call(source.peer, at, new Request.Stream(transfer.id, size, transfer.firstMissing()));
       } else {
         askParts(transfer, source, now, out);
@@ -212,10 +212,10 @@ final class ChunkRequests {
     }
   }
 
-  private ChunkTransports.Way wayTo(Source source) {
-    ChunkTransports.Way way = ways.to(source.peer);
-    return source.ignoresRanges && way instanceof ChunkTransports.Way.Ranges(var at)
-        ? new ChunkTransports.Way.Stream(at)
-        : way;
+  private ChunkTransports.Choice choiceFor(Source source) {
+    ChunkTransports.Choice choice = transports.to(source.peer);
+    return source.ignoresRanges && choice instanceof ChunkTransports.Choice.Ranges(var at)
+        ? new ChunkTransports.Choice.Stream(at)
+        : choice;
   }
 }

@@ -7,21 +7,21 @@ import dev.sorcha.peer.core.model.PeerId;
 public interface ChunkTransports {
 
   /** The way to get chunks from a peer. */
-  Way to(PeerId peer);
+  Choice to(PeerId peer);
 
   /** A way to get chunks. */
-  sealed interface Way {
+  sealed interface Choice {
 
     /** Frames on a link: any chunk, each checked against the manifest. */
-    record Link() implements Way {}
+    record Link() implements Choice {}
 
     /** All chunks in order, by one call of the original services. */
-    record Stream(PeerAddress at) implements Way {}
+    record Stream(PeerAddress at) implements Choice {}
 
     /** One chunk per call, over REST. */
-    record Ranges(PeerAddress at) implements Way {}
+    record Ranges(PeerAddress at) implements Choice {}
 
     /** Chunks cannot be fetched from this peer at present. */
-    record None() implements Way {}
+    record None() implements Choice {}
   }
 }

@@ -82,11 +82,12 @@ public final class Transfers {
   /**
    * @param maxBytes the largest body accepted
    */
-  public Transfers(TransferConfig config, int maxBytes, ChunkTransports ways, LineActivity line) {
+  public Transfers(
+      TransferConfig config, int maxBytes, ChunkTransports transports, LineActivity line) {
     this.line = line;
     this.config = config;
     this.announcers = new Announcers(config);
-    this.requests = new ChunkRequests(config, maxBytes, ways, announcers, transfers.values());
+    this.requests = new ChunkRequests(config, maxBytes, transports, announcers, transfers.values());
     this.intake = new ChunkIntake(config, maxBytes, announcers, requests);
   }
 

@@ -353,7 +353,7 @@ final class FindingsTest {
               world ->
                   world.values =
                       new ValueFacts(List.of(), ValueFacts.Copies.NONE, pricesAtALimit(), "")),
-          on(FindingCode.STREAMS_NEARLY_FULL, "take 75%", world -> world.streamShare = 0.75),
+          on(FindingCode.STRANDS_NEARLY_FULL, "take 75%", world -> world.strandShare = 0.75),
           on(
               FindingCode.LEAF_FILLS_RETENTION,
               "the messages of shop take 25%",
@@ -843,7 +843,7 @@ final class FindingsTest {
   void manyWaitsForAnArchiveAreOneFindingWithTheWayOut() {
     World world = new World();
     world.stall = stall(true);
-    world.waitingStreams = 500;
+    world.waitingStrands = 500;
 
     List<Finding> found = Rules.findings(world.facts());
 

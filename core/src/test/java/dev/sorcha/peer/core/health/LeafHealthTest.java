@@ -324,13 +324,13 @@ final class LeafHealthTest {
   void warningsAboutSpaceNameTheOriginThatTakesIt() {
     var depot = Optional.of(new OriginFacts.Share("depot", false, 0.7));
     world.origins = new OriginFacts(depot, depot);
-    world.streamShare = 0.8;
+    world.strandShare = 0.8;
     world.unread = List.of(unread(SHOP, 5));
 
     assertThat(Rules.findings(world.facts()))
         .filteredOn(it -> it.cause().contains("depot"))
         .map(Finding::code)
-        .containsExactly(FindingCode.RETENTION_FILLING, FindingCode.STREAMS_NEARLY_FULL);
+        .containsExactly(FindingCode.RETENTION_FILLING, FindingCode.STRANDS_NEARLY_FULL);
   }
 
   @Test

@@ -15,7 +15,7 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.PeerNames;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,12 +70,12 @@ final class World {
   boolean isLossTooLarge;
   double retryKeyShare;
   ValueFacts values = ValueFacts.NONE;
-  double streamShare;
+  double strandShare;
   OriginFacts origins = OriginFacts.NONE;
   boolean isRebuilding;
   String indexDamage = "";
   Optional<TopicFacts.Stall> stall = Optional.empty();
-  int waitingStreams;
+  int waitingStrands;
   List<TopicFacts.Unrecovered> unrecovered = List.of();
   String indexProblem = "";
   Map<String, Integer> rejected = Map.of();
@@ -133,7 +133,7 @@ final class World {
   static PeerInfo info(int number) {
     PeerId id = new PeerId(String.format("%064x", number + 1));
     return new PeerInfo(
-        id, "192.0.2." + number, 5001, List.of(Protocol.GRPC), new Capabilities(true, true, 1));
+        id, "192.0.2." + number, 5001, List.of(Transport.GRPC), new Capabilities(true, true, 1));
   }
 
   /** Adds a peer that has been absent for this time. */
@@ -204,7 +204,7 @@ final class World {
               peer.failures(),
               peer.lastFailure(),
               peer.nextCheck(),
-              peer.ways(),
+              peer.transports(),
               signs));
     }
     peers = all;
@@ -231,7 +231,7 @@ final class World {
   static PeerView peer(int number, String path, NodeStatus.Connection connection) {
     return peer(number, path, false, 0)
         .with(
-            List.of(new NodeStatus.Way(Protocol.GRPC_STREAM, 1, 0, Optional.empty())),
+            List.of(new NodeStatus.TransportTries(Transport.GRPC_STREAM, 1, 0, Optional.empty())),
             0,
             connection);
   }
@@ -372,8 +372,8 @@ final class World {
                 isRebuilding,
                 indexDamage,
                 stall,
-                waitingStreams,
-                streamShare,
+                waitingStrands,
+                strandShare,
                 retryKeyShare,
                 origins,
                 unrecovered),

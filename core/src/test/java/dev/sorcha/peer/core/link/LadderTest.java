@@ -23,7 +23,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -60,7 +60,7 @@ final class LadderTest {
   }
 
   /** The transports dialled since the last call. */
-  private List<Protocol> dialled() {
+  private List<Transport> dialled() {
     return only(Effect.Dial.class, written()).stream().map(Effect.Dial::transport).toList();
   }
 
@@ -68,7 +68,7 @@ final class LadderTest {
     links.dial(address(1), Optional.of(A), now, out);
   }
 
-  private Links.DialEnd fails(Protocol transport, DialStage stage, Failure.Kind kind) {
+  private Links.DialEnd fails(Transport transport, DialStage stage, Failure.Kind kind) {
     return links
         .dials()
         .onFailed(
@@ -79,8 +79,8 @@ final class LadderTest {
   }
 
   /** The peer answers single calls. Over REST, it first declines the upgrade. */
-  private void answers(Protocol transport) {
-    if (transport == Protocol.REST) {
+  private void answers(Transport transport) {
+    if (transport == Transport.REST) {
       declinesUpgrade();
     }
     links.dials().onAnswered(address(1), A, transport, now, out);
@@ -88,10 +88,10 @@ final class LadderTest {
   }
 
   private Links.DialEnd declinesUpgrade() {
-    return fails(Protocol.REST, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    return fails(Transport.REST, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
   }
 
-  private LinkId opens(Protocol transport) {
+  private LinkId opens(Transport transport) {
     LinkId link = new LinkId(++numbers);
     links.onLinkUp(
         new Input.LinkUp(
@@ -102,27 +102,27 @@ final class LadderTest {
     return link;
   }
 
-  private LinkId links(Protocol transport) {
+  private LinkId links(Transport transport) {
     LinkId link = opens(transport);
     links.onHello(link, false, out);
     return link;
   }
 
   private LinkId streams() {
-    return links(Protocol.GRPC_STREAM);
+    return links(Transport.GRPC_STREAM);
   }
 
   private LinkId streamsWithoutHello() {
-    LinkId link = opens(Protocol.GRPC_STREAM);
+    LinkId link = opens(Transport.GRPC_STREAM);
     links.onHelloExpired(link, out);
     return link;
   }
 
   private static Effect.Dial upgrade() {
-    return new Effect.Dial(address(1), Optional.of(A), Protocol.REST, true);
+    return new Effect.Dial(address(1), Optional.of(A), Transport.REST, true);
   }
 
-  private static Effect.Dial plain(Protocol transport) {
+  private static Effect.Dial plain(Transport transport) {
     return new Effect.Dial(address(1), Optional.of(A), transport);
   }
 
@@ -144,37 +144,38 @@ final class LadderTest {
     out = new Effects(links);
   }
 
-  private NodeEvent.RungChosen chosen() {
-    return events(NodeEvent.RungChosen.class, written()).getLast();
+  private NodeEvent.TransportChosen chosen() {
+    return events(NodeEvent.TransportChosen.class, written()).getLast();
   }
 
   @Test
-  void triesRungsInOrderAndReportsReasons() {
+  void triesTransportsInOrderAndReportsReasons() {
     dial();
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
-    assertThat(dialled()).containsExactly(Protocol.GRPC);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    assertThat(dialled()).containsExactly(Transport.GRPC);
     now = now.plusSeconds(5);
-    fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.TIMED_OUT);
-    assertThat(dialled()).containsExactly(Protocol.REST);
+    fails(Transport.GRPC, DialStage.TALK, Failure.Kind.TIMED_OUT);
+    assertThat(dialled()).containsExactly(Transport.REST);
     declinesUpgrade();
-    assertThat(dials()).containsExactly(plain(Protocol.REST));
+    assertThat(dials()).containsExactly(plain(Transport.REST));
     now = now.plusMillis(40);
-    links.dials().onAnswered(address(1), A, Protocol.REST, now, out);
-    links.addUnary(A, address(1), Protocol.REST);
-    NodeEvent.RungChosen event = chosen();
-    assertThat(event.rung()).isEqualTo(Protocol.REST);
+    links.dials().onAnswered(address(1), A, Transport.REST, now, out);
+    links.addUnary(A, address(1), Transport.REST);
+    NodeEvent.TransportChosen event = chosen();
+    assertThat(event.transport()).isEqualTo(Transport.REST);
     assertThat(event.reason())
         .isEqualTo(
             "stream refused: UNIMPLEMENTED; unary timed out after 5.0 s; link over REST refused:"
                 + " UNIMPLEMENTED; REST in use after 0.0 s");
-    assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Protocol.REST));
+    assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Transport.REST));
     assertThat(links.pathOf(A)).isEqualTo("rest");
     assertThat(links.ladder().view(A))
         .containsExactly(
-            new NodeStatus.Way(Protocol.GRPC_STREAM, 1, 0, Optional.empty()),
-            new NodeStatus.Way(Protocol.GRPC, 1, 0, Optional.empty()),
-            new NodeStatus.Way(Protocol.REST, 1, 1, Optional.of(Duration.ofMillis(40))));
+            new NodeStatus.TransportTries(Transport.GRPC_STREAM, 1, 0, Optional.empty()),
+            new NodeStatus.TransportTries(Transport.GRPC, 1, 0, Optional.empty()),
+            new NodeStatus.TransportTries(
+                Transport.REST, 1, 1, Optional.of(Duration.ofMillis(40))));
   }
 
   @ParameterizedTest
@@ -184,8 +185,8 @@ final class LadderTest {
   void wrongKeyOrRefusedHandshakeEndsDial(Failure.Kind kind) {
     for (DialStage stage : DialStage.values()) {
       dial();
-      assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
-      assertThat(fails(Protocol.GRPC_STREAM, stage, kind))
+      assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
+      assertThat(fails(Transport.GRPC_STREAM, stage, kind))
           .isEqualTo(new Links.DialEnd.Failed(Optional.of(A), new Failure(kind, "")));
       assertThat(dialled()).isEmpty();
     }
@@ -194,45 +195,45 @@ final class LadderTest {
   @Test
   void failedConnectionEndsDial() {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.TIMED_OUT);
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+    fails(Transport.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.TIMED_OUT);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
     assertThat(links.isEngaged(A)).isFalse();
   }
 
   @Test
   void skipsUnaryCallsWithoutHttp2() {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.UNIMPLEMENTED);
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM, Protocol.REST);
+    fails(Transport.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.UNIMPLEMENTED);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM, Transport.REST);
   }
 
   @Test
-  void startsAtPreferredRung() {
-    configured(LadderConfig.DEFAULT.withPreferred(Protocol.GRPC));
+  void startsAtPreferredTransport() {
+    configured(LadderConfig.DEFAULT.withPreferred(Transport.GRPC));
     dial();
-    assertThat(dialled()).containsExactly(Protocol.GRPC);
-    answers(Protocol.GRPC);
+    assertThat(dialled()).containsExactly(Transport.GRPC);
+    answers(Transport.GRPC);
     now = now.plusSeconds(3_600);
     links.onClimbDue(now, out);
     assertThat(dialled()).isEmpty();
   }
 
   @Test
-  void retriesTimedOutRungWithinSecondsAndThenLessOften() {
+  void retriesTimedOutTransportWithinSecondsAndThenLessOften() {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.TIMED_OUT);
-    fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
-    answers(Protocol.REST);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.TIMED_OUT);
+    fails(Transport.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
+    answers(Transport.REST);
     assertThat(nextTry()).isBetween(Duration.ofSeconds(4), Duration.ofSeconds(8));
     now = now.plusSeconds(8);
     links.onClimbDue(now, out);
-    fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.TIMED_OUT);
+    fails(Transport.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.TIMED_OUT);
     declinesUpgrade();
     assertThat(nextTry()).isBetween(Duration.ofSeconds(48), Duration.ofSeconds(72));
     now = now.plusSeconds(80);
     links.onClimbDue(now, out);
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.TIMED_OUT);
-    fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.TIMED_OUT);
+    fails(Transport.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
     declinesUpgrade();
     assertThat(nextTry()).isBetween(Duration.ofMinutes(8), Duration.ofMinutes(12));
   }
@@ -240,20 +241,20 @@ final class LadderTest {
   @Test
   void returnsToAStreamWithinSecondsIfARestartingHubHasCutTheHandshake() {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.UNREACHABLE);
-    answers(Protocol.REST);
-    assertThat(chosen().rung()).isEqualTo(Protocol.REST);
+    fails(Transport.GRPC_STREAM, DialStage.HANDSHAKE, Failure.Kind.UNREACHABLE);
+    answers(Transport.REST);
+    assertThat(chosen().transport()).isEqualTo(Transport.REST);
 
     links.onClimbDue(now.plusSeconds(8), out);
 
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
   }
 
   @Test
-  void retriesRefusedRungAfterTenMinutes() {
+  void retriesRefusedTransportAfterTenMinutes() {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
-    answers(Protocol.GRPC);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    answers(Transport.GRPC);
     assertThat(nextTry()).isBetween(Duration.ofMinutes(8), Duration.ofMinutes(12));
   }
 
@@ -262,15 +263,15 @@ final class LadderTest {
   }
 
   @Test
-  void keepsCurrentRungWhileTryingBetterOnes() {
+  void keepsCurrentTransportWhileTryingBetterOnes() {
     onRest();
     now = now.plus(Duration.ofMinutes(13));
     links.onClimbDue(now, out);
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.REFUSED);
-    assertThat(dialled()).containsExactly(Protocol.GRPC);
-    assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Protocol.REST));
-    fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.REFUSED);
+    assertThat(dialled()).containsExactly(Transport.GRPC);
+    assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Transport.REST));
+    fails(Transport.GRPC, DialStage.TALK, Failure.Kind.REFUSED);
     assertThat(dials()).containsExactly(upgrade());
     assertThat(declinesUpgrade()).isEqualTo(new Links.DialEnd.Goes());
     assertThat(chosen().reason())
@@ -286,19 +287,19 @@ final class LadderTest {
     onRest();
     links.ladder().onNetworkChanged(now, out);
     links.onClimbDue(now, out);
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
     streams();
-    NodeEvent.RungChosen event = chosen();
-    assertThat(event.rung()).isEqualTo(Protocol.GRPC_STREAM);
+    NodeEvent.TransportChosen event = chosen();
+    assertThat(event.transport()).isEqualTo(Transport.GRPC_STREAM);
     assertThat(event.nextTry()).isEmpty();
     assertThat(links.pathOf(A)).isEqualTo("stream out");
   }
 
   private void onRest() {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
-    fails(Protocol.GRPC, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
-    answers(Protocol.REST);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    fails(Transport.GRPC, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    answers(Transport.REST);
     written();
   }
 
@@ -316,18 +317,18 @@ final class LadderTest {
             false,
             0,
             Optional.empty(),
-            Optional.of(Protocol.REST));
+            Optional.of(Transport.REST));
     links.onStarted(List.of(stored), now, out);
   }
 
   @Test
-  void startsAtRungFromDiskUntilItFails() {
+  void startsAtTransportFromDiskUntilItFails() {
     restartsWithRest();
     dial();
-    assertThat(dialled()).containsExactly(Protocol.REST);
-    fails(Protocol.REST, DialStage.TALK, Failure.Kind.TIMED_OUT);
+    assertThat(dialled()).containsExactly(Transport.REST);
+    fails(Transport.REST, DialStage.TALK, Failure.Kind.TIMED_OUT);
     dial();
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
   }
 
   @Test
@@ -341,7 +342,7 @@ final class LadderTest {
     assertThat(chosen().reason())
         .isEqualTo("3 streams in a row died within 10.0 s; unary is tried first");
     dial();
-    assertThat(dialled()).containsExactly(Protocol.GRPC);
+    assertThat(dialled()).containsExactly(Transport.GRPC);
   }
 
   @Test
@@ -353,7 +354,7 @@ final class LadderTest {
         links.onLinkDown(streamsWithoutHello(), now, out);
       }
       dial();
-      answers(Protocol.GRPC);
+      answers(Transport.GRPC);
 
       assertThat(links.ladder().due(now.plus(pause.dividedBy(2)))).isEmpty();
       now = now.plus(pause.multipliedBy(2));
@@ -384,7 +385,7 @@ final class LadderTest {
       links.onLinkDown(link, now, out);
     }
     dial();
-    assertThat(dialled()).doesNotContain(Protocol.GRPC);
+    assertThat(dialled()).doesNotContain(Transport.GRPC);
   }
 
   @Test
@@ -399,7 +400,7 @@ final class LadderTest {
     dial();
     streams();
 
-    assertThat(dialled()).hasSize(11).containsOnly(Protocol.GRPC_STREAM);
+    assertThat(dialled()).hasSize(11).containsOnly(Transport.GRPC_STREAM);
     assertThat(connection().isCutOften()).isTrue();
     now = now.plusSeconds(10);
     assertThat(connection().isCutOften()).isFalse();
@@ -412,7 +413,7 @@ final class LadderTest {
     dial();
     written();
 
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNREACHABLE);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNREACHABLE);
 
     assertThat(dials()).containsExactly(upgrade());
   }
@@ -422,17 +423,17 @@ final class LadderTest {
     dial();
     links.onLinkDown(streams(), now, out);
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNREACHABLE);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNREACHABLE);
 
-    assertThat(fails(Protocol.REST, DialStage.TALK, Failure.Kind.UNREACHABLE))
+    assertThat(fails(Transport.REST, DialStage.TALK, Failure.Kind.UNREACHABLE))
         .isInstanceOf(Links.DialEnd.Failed.class);
   }
 
   private LinkId linksOverRest(Failure.Kind streamFailure) {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.HANDSHAKE, streamFailure);
-    assertThat(dials()).containsExactly(plain(Protocol.GRPC_STREAM), upgrade());
-    return links(Protocol.REST);
+    fails(Transport.GRPC_STREAM, DialStage.HANDSHAKE, streamFailure);
+    assertThat(dials()).containsExactly(plain(Transport.GRPC_STREAM), upgrade());
+    return links(Transport.REST);
   }
 
   @Test
@@ -453,9 +454,9 @@ final class LadderTest {
     LinkId upgraded = linksOverRest(Failure.Kind.UNREACHABLE);
     now = now.plusSeconds(8);
     links.onClimbDue(now, out);
-    assertThat(dials()).containsExactly(plain(Protocol.GRPC_STREAM));
+    assertThat(dials()).containsExactly(plain(Transport.GRPC_STREAM));
 
-    assertThat(links.onHello(opens(Protocol.GRPC_STREAM), false, out))
+    assertThat(links.onHello(opens(Transport.GRPC_STREAM), false, out))
         .isEqualTo(LinkOutcome.RENEWED);
 
     assertThat(written()).contains(new Effect.Close(upgraded, CloseReason.DUPLICATE));
@@ -469,11 +470,11 @@ final class LadderTest {
     links.onClimbDue(now, out);
     written();
 
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.REFUSED);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.REFUSED);
 
     List<Effect> written = written();
     assertThat(only(Effect.Dial.class, written)).isEmpty();
-    assertThat(events(NodeEvent.RungChosen.class, written).getLast().reason())
+    assertThat(events(NodeEvent.TransportChosen.class, written).getLast().reason())
         .endsWith("link over REST stays in use");
   }
 
@@ -483,12 +484,12 @@ final class LadderTest {
     now = now.plusSeconds(3);
     links.onLinkDown(link, now, out);
     dial();
-    links(Protocol.REST);
+    links(Transport.REST);
     written();
 
     links.onClimbDue(now.plusSeconds(5), out);
 
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
   }
 
   @Test
@@ -497,12 +498,12 @@ final class LadderTest {
     dial();
     now = now.plusSeconds(8);
     links.onClimbDue(now, out);
-    links(Protocol.REST);
+    links(Transport.REST);
     assertThat(dials()).containsExactly(upgrade());
 
     links.onClimbDue(now.plusSeconds(1), out);
 
-    assertThat(dialled()).containsExactly(Protocol.GRPC_STREAM);
+    assertThat(dialled()).containsExactly(Transport.GRPC_STREAM);
   }
 
   @ParameterizedTest
@@ -516,26 +517,26 @@ final class LadderTest {
   })
   void plainRestFollowsAnUpgradeThatThePeerHasDeclinedOrClosed(
       DialStage stage, Failure.Kind kind, boolean follows) {
-    configured(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+    configured(LadderConfig.DEFAULT.withPreferred(Transport.REST));
     dial();
     assertThat(dials()).containsExactly(upgrade());
 
-    fails(Protocol.REST, stage, kind);
+    fails(Transport.REST, stage, kind);
 
-    assertThat(dials()).isEqualTo(follows ? List.of(plain(Protocol.REST)) : List.of());
+    assertThat(dials()).isEqualTo(follows ? List.of(plain(Transport.REST)) : List.of());
   }
 
   @Test
   void nodeThatPrefersRestAsksAgainForAnUpgradeButNeverForAStream() {
-    configured(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+    configured(LadderConfig.DEFAULT.withPreferred(Transport.REST));
     dial();
-    answers(Protocol.REST);
+    answers(Transport.REST);
     written();
     now = now.plus(Duration.ofMinutes(13));
 
     links.onClimbDue(now, out);
     assertThat(dials()).containsExactly(upgrade());
-    links(Protocol.REST);
+    links(Transport.REST);
 
     assertThat(chosen().nextTry()).isEmpty();
     assertThat(connection().isLinked()).isTrue();
@@ -543,21 +544,21 @@ final class LadderTest {
 
   @Test
   void leafTriesOnlyLinks() {
-    becomesLeaf(LadderConfig.DEFAULT.withPreferred(Protocol.GRPC));
+    becomesLeaf(LadderConfig.DEFAULT.withPreferred(Transport.GRPC));
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
 
     assertThat(declinesUpgrade()).isInstanceOf(Links.DialEnd.Failed.class);
-    assertThat(dials()).containsExactly(plain(Protocol.GRPC_STREAM), upgrade());
+    assertThat(dials()).containsExactly(plain(Transport.GRPC_STREAM), upgrade());
   }
 
   @Test
   void leafThatPrefersRestStillReachesAHubThatCannotUpgrade() {
-    becomesLeaf(LadderConfig.DEFAULT.withPreferred(Protocol.REST));
+    becomesLeaf(LadderConfig.DEFAULT.withPreferred(Transport.REST));
     dial();
     declinesUpgrade();
 
-    assertThat(dials()).containsExactly(upgrade(), plain(Protocol.GRPC_STREAM));
+    assertThat(dials()).containsExactly(upgrade(), plain(Transport.GRPC_STREAM));
   }
 
   @Test
@@ -565,14 +566,14 @@ final class LadderTest {
     becomesLeaf(LadderConfig.DEFAULT);
     links.onLinkDown(linksOverRest(Failure.Kind.UNREACHABLE), now, out);
 
-    assertThat(links.transport(A)).isEqualTo(Protocol.GRPC);
+    assertThat(links.transport(A)).isEqualTo(Transport.GRPC);
   }
 
   @Test
   void callsAreOneWayUntilThePeerCallsBack() {
     dial();
-    fails(Protocol.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
-    answers(Protocol.GRPC);
+    fails(Transport.GRPC_STREAM, DialStage.TALK, Failure.Kind.UNIMPLEMENTED);
+    answers(Transport.GRPC);
     assertThat(connection()).isEqualTo(new NodeStatus.Connection(false, false, true, true));
 
     links.onCalledBy(A);
@@ -592,7 +593,7 @@ final class LadderTest {
     for (int i = 0; i < 5; i++) {
       assertThat(links.ladder().permits(A, now)).isTrue();
       dial();
-      fails(Protocol.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.TIMED_OUT);
+      fails(Transport.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.TIMED_OUT);
     }
     assertThat(events(NodeEvent.BreakerOpened.class, written()))
         .containsExactly(new NodeEvent.BreakerOpened(A, 5, now.plus(Duration.ofMinutes(5))));
@@ -601,7 +602,7 @@ final class LadderTest {
     assertThat(links.ladder().permits(A, now)).isTrue();
     dial();
     assertThat(links.ladder().permits(A, now)).isFalse();
-    fails(Protocol.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.TIMED_OUT);
+    fails(Transport.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.TIMED_OUT);
     assertThat(links.ladder().permits(A, now)).isFalse();
     now = now.plus(Duration.ofMinutes(5));
     dial();
@@ -616,7 +617,7 @@ final class LadderTest {
   void failedProxyOpensNoBreaker() {
     for (int i = 0; i < 9; i++) {
       dial();
-      fails(Protocol.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.PROXY);
+      fails(Transport.GRPC_STREAM, DialStage.CONNECT, Failure.Kind.PROXY);
     }
     assertThat(events(NodeEvent.BreakerOpened.class, written())).isEmpty();
     assertThat(links.ladder().permits(A, now)).isTrue();
@@ -635,7 +636,7 @@ final class LadderTest {
       now = now.plus(pause.multipliedBy(12).dividedBy(10));
       links.onRetryDue(now, out);
       assertThat(only(Effect.Call.class, written()))
-          .containsExactly(new Effect.Call(A, address(1), Protocol.REST, register));
+          .containsExactly(new Effect.Call(A, address(1), Transport.REST, register));
       pause = pause.multipliedBy(2);
     }
     assertThat(links.retry(A, register, silence, now, out)).isFalse();

@@ -20,7 +20,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -296,19 +296,19 @@ final class LinksTest {
 
   @Test
   void streamReplacesUnaryRoute() {
-    assertThat(links.addUnary(A, address(1), Protocol.GRPC)).isEqualTo(LinkOutcome.UP);
-    assertThat(links.addUnary(A, address(1), Protocol.GRPC)).isEqualTo(LinkOutcome.UNCHANGED);
-    assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Protocol.GRPC));
+    assertThat(links.addUnary(A, address(1), Transport.GRPC)).isEqualTo(LinkOutcome.UP);
+    assertThat(links.addUnary(A, address(1), Transport.GRPC)).isEqualTo(LinkOutcome.UNCHANGED);
+    assertThat(links.route(A)).isEqualTo(new Router.Route.Unary(address(1), Transport.GRPC));
     LinkId link = up(1, A, Direction.INBOUND);
     assertThat(links.onHello(link, false, out)).isEqualTo(LinkOutcome.REROUTED);
-    assertThat(links.addUnary(A, address(1), Protocol.GRPC)).isEqualTo(LinkOutcome.UNCHANGED);
+    assertThat(links.addUnary(A, address(1), Transport.GRPC)).isEqualTo(LinkOutcome.UNCHANGED);
     assertThat(links.reachable()).containsExactly(A);
     fails(A, Failure.Kind.IDENTITY, LinkOutcome.UNCHANGED);
   }
 
   @Test
   void threeTimeoutsEndUnaryRoute() {
-    links.addUnary(A, address(1), Protocol.GRPC);
+    links.addUnary(A, address(1), Transport.GRPC);
     fails(A, Failure.Kind.TIMED_OUT, LinkOutcome.UNCHANGED);
     fails(A, Failure.Kind.UNREACHABLE, LinkOutcome.UNCHANGED);
     links.onAnswered(A, new Request.Ping(), out);
@@ -321,7 +321,7 @@ final class LinksTest {
 
   @Test
   void unimplementedCallsEndUnaryRoute() {
-    links.addUnary(A, address(1), Protocol.GRPC);
+    links.addUnary(A, address(1), Transport.GRPC);
     fails(A, Failure.Kind.UNIMPLEMENTED, LinkOutcome.UNCHANGED);
     fails(A, Failure.Kind.UNIMPLEMENTED, LinkOutcome.UNCHANGED);
     fails(A, Failure.Kind.UNIMPLEMENTED, LinkOutcome.DOWN);

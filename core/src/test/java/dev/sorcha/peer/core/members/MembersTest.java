@@ -12,8 +12,8 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +39,8 @@ final class MembersTest {
     }
 
     @Override
-    public Protocol transport(PeerId peer) {
-      return Protocol.GRPC_STREAM;
+    public Transport transport(PeerId peer) {
+      return Transport.GRPC_STREAM;
     }
   }
 

@@ -144,10 +144,10 @@ final class AddressesTest {
 
   @Test
   void findsProtocolsByWireName() {
-    for (Protocol protocol : Protocol.values()) {
-      assertThat(Protocol.ofWireName(protocol.wireName())).contains(protocol);
+    for (Transport transport : Transport.values()) {
+      assertThat(Transport.ofWireName(transport.wireName())).contains(transport);
     }
-    assertThat(Protocol.ofWireName("grpc")).contains(Protocol.GRPC);
-    assertThat(Protocol.ofWireName("Quic")).isEmpty();
+    assertThat(Transport.ofWireName("grpc")).contains(Transport.GRPC);
+    assertThat(Transport.ofWireName("Quic")).isEmpty();
   }
 }

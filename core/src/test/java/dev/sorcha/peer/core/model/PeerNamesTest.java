@@ -9,19 +9,19 @@ import org.junit.jupiter.api.Test;
 final class PeerNamesTest {
 
   private static final PeerId MEMBER = new PeerId("a".repeat(64));
-  private static final PeerId STRANGER = new PeerId("b".repeat(64));
+  private static final PeerId OUTSIDER = new PeerId("b".repeat(64));
 
   @Test
   void certifiedNameHidesTheClaimedOneAndAClaimedNameIsMarked() {
-    PeerNames names = PeerNames.of(Map.of(MEMBER, "lab"), Map.of(MEMBER, "shop", STRANGER, "lab"));
+    PeerNames names = PeerNames.of(Map.of(MEMBER, "lab"), Map.of(MEMBER, "shop", OUTSIDER, "lab"));
 
     assertThat(names.label(MEMBER)).isEqualTo("lab aaaaaaaaaa");
-    assertThat(names.label(STRANGER)).isEqualTo("\"lab\"? bbbbbbbbbb");
+    assertThat(names.label(OUTSIDER)).isEqualTo("\"lab\"? bbbbbbbbbb");
   }
 
   @Test
   void peerWithoutANameHasOnlyItsShortId() {
-    assertThat(PeerNames.of(Map.of(), Map.of(STRANGER, " ")).label(STRANGER))
+    assertThat(PeerNames.of(Map.of(), Map.of(OUTSIDER, " ")).label(OUTSIDER))
         .isEqualTo("bbbbbbbbbb");
   }
 

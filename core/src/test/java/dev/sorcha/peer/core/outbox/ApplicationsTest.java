@@ -158,7 +158,7 @@ final class ApplicationsTest {
     StoredState stored =
         new StoredState(
                 rows.subList(0, 15), List.of(), List.of(), List.of(), List.of(), Optional.empty())
-            .withBacklog(bench.disk.groups());
+            .withSpill(bench.disk.groups());
     bench.act(out -> bench.outbox.onStarted(stored, bench.now, out));
     bench.written();
 

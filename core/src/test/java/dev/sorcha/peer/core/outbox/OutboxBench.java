@@ -40,7 +40,7 @@ final class OutboxBench implements PeerSnapshot {
   static final ReplyTo<Report.OfSubmission> CALLER = new ReplyTo<>(1);
 
   final Outbox outbox;
-  final BacklogDisk disk = new BacklogDisk();
+  final SpillDisk disk = new SpillDisk();
   Instant now = START;
 
   /** Number of known peers, of which some are reachable. */
@@ -244,13 +244,13 @@ final class OutboxBench implements PeerSnapshot {
     checkInvariants();
     written.addAll(out.written());
     for (Effect.Save save : only(Effect.Save.class, out.written())) {
-      if (save.change() instanceof Change.OfBacklog request) {
+      if (save.change() instanceof Change.OfSpill request) {
         disk.requests.add(request);
       }
     }
     if (!disk.isStalled && !disk.requests.isEmpty()) {
-      Input.BacklogAnswered response = disk.answer(disk.requests.remove());
-      act(next -> outbox.onBacklogAnswered(response, now, next));
+      Input.SpillAnswered response = disk.answer(disk.requests.remove());
+      act(next -> outbox.onSpillAnswered(response, now, next));
     }
   }
 

@@ -81,7 +81,7 @@ final class PagingTest {
   }
 
   @Test
-  void newSubmissionsWaitBehindTheBacklog() {
+  void newSubmissionsWaitBehindTheSpill() {
     all.subList(0, 200).forEach(bench::accepts);
     bench.up(A);
     for (int i = 0; i < 100; i++) {
@@ -158,12 +158,12 @@ final class PagingTest {
   }
 
   @Test
-  void restartedNodeOffersItsBacklogWithoutAnyEntryInMemory() {
+  void restartedNodeOffersItsSpillWithoutAnyEntryInMemory() {
     all.forEach(bench::accepts);
-    BacklogDisk disk = bench.disk;
+    SpillDisk disk = bench.disk;
     bench = new OutboxBench(CONFIG);
     bench.disk.rows.putAll(disk.rows);
-    bench.starts(StoredState.EMPTY.withBacklog(disk.groups()));
+    bench.starts(StoredState.EMPTY.withSpill(disk.groups()));
     assertThat(bench.outbox.size()).isEqualTo(all.size() - WINDOW);
 
     bench.up(A);
@@ -252,7 +252,7 @@ final class PagingTest {
   }
 
   @Test
-  void drainEndsOnlyWhenTheBacklogIsEmpty() {
+  void drainEndsOnlyWhenTheSpillIsEmpty() {
     acceptWithOneCopy();
     bench.written();
     bench.act(out -> bench.outbox.onDrainAsked(SECOND, new ReplyTo<>(3), bench.now, out));
@@ -339,12 +339,12 @@ final class PagingTest {
     acceptWithOneCopy();
     bench.submits(all.getFirst());
     var taken =
-        new Input.BacklogAnswered(
-            Input.BacklogAnswered.UNASKED,
+        new Input.SpillAnswered(
+            Input.SpillAnswered.UNASKED,
             List.of(bench.disk.rows.pollFirstEntry().getValue()),
             Optional.of(bench.disk.groups()));
     bench.told.clear();
-    bench.act(out -> bench.outbox.onBacklogAnswered(taken, bench.now, out));
+    bench.act(out -> bench.outbox.onSpillAnswered(taken, bench.now, out));
 
     assertThat(bench.told).containsExactly(ids.getFirst());
     assertThat(bench.outbox.queue().counted()).isOne();

@@ -128,7 +128,7 @@ final class AddressRulesTest {
         "example.org",
         "metadata.google.internal"
       })
-  void strangerCannotCauseDial(String host) {
+  void outsiderCannotCauseDial(String host) {
     assertThat(rules.mayName(TELLER, new PeerAddress(host, 5001))).isFalse();
     PeersFixture bench = new PeersFixture();
     bench.starts();

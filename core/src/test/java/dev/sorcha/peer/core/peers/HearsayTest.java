@@ -12,7 +12,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class HearsayTest {
     assertThat(bench.directory.addressOf(peer(1))).contains(new PeerAddress("21.9.9.9", 9));
   }
 
-  /** With a name, a stranger could make other nodes resolve anything (threat A10). */
+  /** With a name, an outsider could make other nodes resolve anything (threat A10). */
   @Test
   void storesAnsweringAddressInsteadOfName() {
     bench.directory.onClaim(
@@ -204,7 +204,7 @@ final class HearsayTest {
             peer(1),
             address(1).host(),
             5001,
-            List.of(Protocol.GRPC),
+            List.of(Transport.GRPC),
             new Capabilities(true, false, 0));
     bench.claims(info(2), PUBLIC);
     bench.tells(peer(2), PUBLIC, readOnly);

@@ -13,7 +13,7 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.time.Instant;
@@ -123,7 +123,7 @@ final class TableMemoryTest {
         id,
         host,
         5001,
-        new ArrayList<>(List.of(Protocol.values())),
+        new ArrayList<>(List.of(Transport.values())),
         new Capabilities(true, true, 1 << 20));
   }
 

@@ -60,7 +60,7 @@ final class UnmetHubTest {
             was.id(),
             address(3).host(),
             was.port(),
-            was.protocols(),
+            was.transports(),
             was.capabilities(),
             was.path());
     node.directory.refresh(node.now, node.out());

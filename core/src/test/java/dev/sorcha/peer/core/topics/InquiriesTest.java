@@ -25,7 +25,7 @@ import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.LocalNode;
 import dev.sorcha.peer.core.history.reading.LogReader;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,11 +41,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InquiriesTest {
   private static final PeerId HUB = peer(1);
   private static final PeerId OTHER = peer(2);
-  private static final PeerId STRANGER = peer(4);
+  private static final PeerId OUTSIDER = peer(4);
   private static final PeerId LEAF = peer(5);
   private static final Transaction BODY = tx("missed");
-  private static final List<StreamMark> MARKS =
-      List.of(new StreamMark(peer(9), "orders", 1, 0, 0, 5));
+  private static final List<StrandMark> MARKS =
+      List.of(new StrandMark(peer(9), "orders", 1, 0, 0, 5));
 
   private final HistoryState state =
       new HistoryState(peer(0), HistoryConfig.DEFAULT, _ -> List.of());
@@ -65,14 +65,14 @@ final class InquiriesTest {
   private Instant now = START;
 
   InquiriesTest() {
-    node.isMember = peer -> !peer.equals(STRANGER);
+    node.isMember = peer -> !peer.equals(OUTSIDER);
     node.isArriving = _ -> isArriving;
     state.onStarted(StoredState.History.NONE, START);
   }
 
   @Test
   void answerCountsWhenEveryMembersLogIsReadAndStored() {
-    link(HUB, OTHER, STRANGER);
+    link(HUB, OTHER, OUTSIDER);
     inquire(false);
     answer(HUB, 7);
     page(HUB);
@@ -85,25 +85,25 @@ final class InquiriesTest {
     endBatch();
 
     assertResult(7);
-    assertThat(sent(STRANGER, Frame.History.AskStreams.class)).isEmpty();
+    assertThat(sent(OUTSIDER, Frame.History.AskStrands.class)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void leafHearsOnlyOfItsOwnStreamsAndSettlesThemUnlessAllOtherHubsAreAway(boolean isOnlyLog) {
-    StreamMark own = new StreamMark(LEAF, "sales", 1, 0, 0, 3);
-    List<StreamMark> marks = List.of(MARKS.getFirst(), own);
+  void leafHearsOnlyOfItsOwnStrandsAndSettlesThemUnlessAllOtherHubsAreAway(boolean isOnlyLog) {
+    StrandMark own = new StrandMark(LEAF, "sales", 1, 0, 0, 3);
+    List<StrandMark> marks = List.of(MARKS.getFirst(), own);
     inquiries.onAsked(
         new Input.InquiryAsked(marks, false, isOnlyLog, new ReplyTo<>(1)), _ -> false, now, out);
     answer(LEAF, 9);
 
-    assertThat(sent(LEAF, Frame.History.AskStreams.class).getFirst().marks()).containsExactly(own);
+    assertThat(sent(LEAF, Frame.History.AskStrands.class).getFirst().marks()).containsExactly(own);
     assertThat(results()).containsExactly(Optional.of(List.of(0L, 9L)).filter(_ -> isOnlyLog));
   }
 
   @Test
   void leafThatSendsOtherBytesGetsNoMoreTime() {
-    List<StreamMark> marks = List.of(new StreamMark(LEAF, "sales", 1, 0, 0, 3));
+    List<StrandMark> marks = List.of(new StrandMark(LEAF, "sales", 1, 0, 0, 3));
     isSending = true;
     inquiries.onAsked(
         new Input.InquiryAsked(marks, false, true, new ReplyTo<>(1)), _ -> false, now, out);
@@ -258,7 +258,7 @@ final class InquiriesTest {
     assertResult(7);
 
     inquire(false);
-    assertThat(sent(OTHER, Frame.History.AskStreams.class)).hasSize(1);
+    assertThat(sent(OTHER, Frame.History.AskStrands.class)).hasSize(1);
     answer(HUB, 0);
     answer(OTHER, 9);
     answer(OTHER, 0);
@@ -352,8 +352,8 @@ final class InquiriesTest {
   }
 
   private void answer(PeerId from, long passed) {
-    long question = sent(from, Frame.History.AskStreams.class).getLast().question();
-    inquiries.onAnswer(from, new Frame.History.StreamsPassed(question, List.of(passed)));
+    long question = sent(from, Frame.History.AskStrands.class).getLast().question();
+    inquiries.onAnswer(from, new Frame.History.StrandsPassed(question, List.of(passed)));
     endBatch();
   }
 
@@ -417,6 +417,6 @@ final class InquiriesTest {
   }
 
   private static LinkId linkTo(PeerId peer) {
-    return new LinkId(List.of(HUB, OTHER, STRANGER, LEAF).indexOf(peer) + 1L);
+    return new LinkId(List.of(HUB, OTHER, OUTSIDER, LEAF).indexOf(peer) + 1L);
   }
 }

@@ -45,13 +45,13 @@ final class TransfersTest {
   private static final PeerId A = peer(1);
   private static final PeerId B = peer(2);
 
-  private final Map<PeerId, ChunkTransports.Way> ways = new LinkedHashMap<>();
+  private final Map<PeerId, ChunkTransports.Choice> choices = new LinkedHashMap<>();
   private final Set<PeerId> sending = new HashSet<>();
   private final Transfers transfers =
       new Transfers(
           TransferConfig.DEFAULT,
           MAX,
-          who -> ways.getOrDefault(who, new ChunkTransports.Way.Link()),
+          who -> choices.getOrDefault(who, new ChunkTransports.Choice.Link()),
           (who, since) -> sending.contains(who));
   private final Transaction body = Pieces.body(40, 1);
   private final List<Effect> written = new ArrayList<>();
@@ -59,10 +59,12 @@ final class TransfersTest {
 
   private Effects effects() {
     return new Effects(who ->
-        ways.getOrDefault(who, new ChunkTransports.Way.Link()) instanceof ChunkTransports.Way.Link
+        choices.getOrDefault(who, new ChunkTransports.Choice.Link())
+                instanceof ChunkTransports.Choice.Link
             ? new Router.Route.Stream(
                 new LinkId(who.equals(A) ? 1 : who.equals(B) ? 2 : 3), Dialect.OURS)
-            : new Router.Route.Unary(Samples.address(1), dev.sorcha.peer.core.model.Protocol.GRPC));
+            : new Router.Route.Unary(
+                Samples.address(1), dev.sorcha.peer.core.model.Transport.GRPC));
   }
 
   private void then(java.util.function.Consumer<Effects> happens) {
@@ -372,7 +374,7 @@ final class TransfersTest {
 
   @Test
   void streamsFromPeerWithoutManifest() {
-    ways.put(A, new ChunkTransports.Way.Stream(Samples.address(1)));
+    choices.put(A, new ChunkTransports.Choice.Stream(Samples.address(1)));
     announced(A, body);
     assertThat(only(Effect.Call.class, written))
         .extracting(Effect.Call::request)
@@ -386,7 +388,7 @@ final class TransfersTest {
 
   @Test
   void interruptedStreamResumesAtTheFirstMissingChunk() {
-    ways.put(A, new ChunkTransports.Way.Stream(Samples.address(1)));
+    choices.put(A, new ChunkTransports.Choice.Stream(Samples.address(1)));
     announced(A, body);
     for (int chunkIndex = 0; chunkIndex < 20; chunkIndex++) {
       streams(A, chunkIndex, Pieces.of(body, chunkIndex));
@@ -407,7 +409,7 @@ final class TransfersTest {
 
   @Test
   void blamesPeerThatStreamedAllWrongBytes() {
-    ways.put(A, new ChunkTransports.Way.Stream(Samples.address(1)));
+    choices.put(A, new ChunkTransports.Choice.Stream(Samples.address(1)));
     Transaction other = Pieces.body(40, 2);
     announced(A, body);
     List<Transfers.Fault> faults = new ArrayList<>();
@@ -420,8 +422,8 @@ final class TransfersTest {
 
   @Test
   void blamesNeitherOfTwoPartialStreams() {
-    ways.put(A, new ChunkTransports.Way.Stream(Samples.address(1)));
-    ways.put(B, new ChunkTransports.Way.Stream(Samples.address(2)));
+    choices.put(A, new ChunkTransports.Choice.Stream(Samples.address(1)));
+    choices.put(B, new ChunkTransports.Choice.Stream(Samples.address(2)));
     Transaction other = Pieces.body(40, 2);
     announced(A, body);
     announced(B, body);
@@ -441,7 +443,7 @@ final class TransfersTest {
 
   @Test
   void refusesBodyLargerThanAnnounced() {
-    ways.put(A, new ChunkTransports.Way.Stream(Samples.address(1)));
+    choices.put(A, new ChunkTransports.Choice.Stream(Samples.address(1)));
     announced(A, body);
     streams(A, 0, Chunk.of(new byte[7]));
     assertThat(staged()).isEmpty();

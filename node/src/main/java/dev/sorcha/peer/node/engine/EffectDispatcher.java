@@ -46,7 +46,8 @@ public final class EffectDispatcher implements EffectHandler {
           port.sendWithPriority(send.link(), send.frame());
       case Effect.Send(var link, var dialect, var frame, _) -> port.send(link, dialect, frame);
       case Effect.Close(var link, _) -> port.close(link);
-      case Effect.Call(var to, var at, var rung, var request) -> port.call(to, at, rung, request);
+      case Effect.Call(var to, var at, var transport, var request) ->
+          port.call(to, at, transport, request);
       case Effect.StopReading(var peer, var time) -> port.stopReading(peer, time);
       case Effect.HangUp(var to, var at) -> port.hangUp(to, at);
       case Effect.OfRelay work -> port.relay(work);

@@ -15,10 +15,10 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.core.transfer.TransferConfig;
 import dev.sorcha.peer.node.config.NodeSettings;
@@ -206,7 +206,7 @@ public final class Engine {
             id,
             "",
             port,
-            List.of(Protocol.values()),
+            List.of(Transport.values()),
             new Capabilities(
                 true,
                 roles.distributes(),

@@ -16,7 +16,7 @@ import dev.sorcha.peer.core.health.Rules;
 import dev.sorcha.peer.core.health.ValueFacts;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.membership.MembershipConfig;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.facts.KnownGaps;
 import dev.sorcha.peer.node.facts.StoreStatus;
@@ -202,7 +202,7 @@ final class HealthFacts {
         minHealthyPeers(settings.membership().minHealthyPeers()),
         settings.membership().refreshInterval(),
         settings.gossip().fanout(),
-        settings.link().ladder().preferred() == Protocol.GRPC_STREAM,
+        settings.link().ladder().preferred() == Transport.GRPC_STREAM,
         settings.notInForce(),
         settings.membership().withIsLeaf(isLeaf).maxLinks());
   }

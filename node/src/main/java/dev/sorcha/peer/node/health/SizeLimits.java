@@ -39,7 +39,7 @@ public final class SizeLimits {
   public static final int HIGH = EnvelopeOutbox.MAX_PACKED_BYTES;
 
   /** Anyone can join an open network, and must not be able to turn packing off. */
-  static final int MIN_OF_STRANGERS = 16 << 10;
+  static final int MIN_OF_OUTSIDERS = 16 << 10;
 
   private static final int MAX_FILE_BYTES = 4 << 20;
   private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) ([0-9]{1,6}) ([0-9]{1,6})");
@@ -86,7 +86,7 @@ public final class SizeLimits {
     int nearby = ownLimit;
     int around = ownLimit;
     for (Map.Entry<PeerId, Limits> node : known.entrySet()) {
-      int min = isMember(members, node.getKey()) ? 1 : MIN_OF_STRANGERS;
+      int min = isMember(members, node.getKey()) ? 1 : MIN_OF_OUTSIDERS;
       nearby = Math.min(nearby, Math.max(min, node.getValue().own()));
       around = Math.min(around, Math.max(min, node.getValue().around()));
     }

@@ -105,7 +105,7 @@ public final class LeafService {
 
   void handle(Effect.OfLeafIndex request) {
     var _ =
-        topicsFor(!(request instanceof Effect.CompareStreams))
+        topicsFor(!(request instanceof Effect.CompareStrands))
             .map(it -> it.answer(request))
             .orElseGet(() -> CompletableFuture.completedFuture(request.refusal()))
             .thenAccept(sink);

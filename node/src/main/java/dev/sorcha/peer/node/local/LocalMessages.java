@@ -2,11 +2,11 @@ package dev.sorcha.peer.node.local;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.sorcha.peer.client.Message;
+import dev.sorcha.peer.client.NodeCalls;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.PublishReceipt;
 import dev.sorcha.peer.client.TopicPage;
 import dev.sorcha.peer.client.TopicStatistics;
-import dev.sorcha.peer.client.Transport;
 import dev.sorcha.peer.node.api.Services;
 import dev.sorcha.peer.node.api.model.TopicJson;
 import dev.sorcha.peer.node.api.service.publishing.BulkPublication;
@@ -44,13 +44,13 @@ final class LocalMessages {
     return receiptOf(TopicJson.Published.of(topic, outcome), 0);
   }
 
-  static List<Transport.Outcome> publishAll(
+  static List<NodeCalls.Outcome> publishAll(
       Services services,
-      List<Transport.Batch> batches,
+      List<NodeCalls.Batch> batches,
       CopyWait wait,
-      java.util.function.Consumer<List<Transport.Outcome>> onStored) {
+      java.util.function.Consumer<List<NodeCalls.Outcome>> onStored) {
     BulkPublication bulk = services.publications().bulk(wait, "");
-    for (Transport.Batch batch : batches) {
+    for (NodeCalls.Batch batch : batches) {
       bulk.start(
           batch.topic(),
           batch.groups().stream()
@@ -75,7 +75,7 @@ final class LocalMessages {
         .toList();
   }
 
-  private static Transport.Outcome outcomeOf(BulkPublication.TopicOutcome outcome) {
+  private static NodeCalls.Outcome outcomeOf(BulkPublication.TopicOutcome outcome) {
     List<PublishReceipt> receipts = new ArrayList<>();
     for (Publications.Outcome run : outcome.runs()) {
       TopicJson.Published published = TopicJson.Published.of(outcome.topic(), run);
@@ -83,7 +83,7 @@ final class LocalMessages {
         receipts.add(receiptOf(published, index));
       }
     }
-    return new Transport.Outcome(receipts, outcome.refusal().map(LocalErrors::of));
+    return new NodeCalls.Outcome(receipts, outcome.refusal().map(LocalErrors::of));
   }
 
   private static PublishReceipt receiptOf(TopicJson.Published published, int index) {
@@ -96,7 +96,7 @@ final class LocalMessages {
         Objects.requireNonNullElse(published.nodes(), List.of()));
   }
 
-  static Feed open(Services services, Transport.Query query) {
+  static Feed open(Services services, NodeCalls.Query query) {
     var asked =
         new MessageQuery(
             MessageQuery.select(query.topics(), query.withStrangers()),

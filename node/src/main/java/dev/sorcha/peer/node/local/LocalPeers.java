@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.local;
 
+import dev.sorcha.peer.client.NodeCalls;
 import dev.sorcha.peer.client.Peer;
-import dev.sorcha.peer.client.Transport;
 import dev.sorcha.peer.node.PeerNode;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,8 +35,8 @@ public final class LocalPeers implements AutoCloseable {
   public Peer connect() {
     Object key = new Object();
     Peer peer =
-        Transport.connect(
-            new LocalTransport(() -> LocalNode.of(node.get()), () -> open.remove(key)));
+        NodeCalls.connect(
+            new LocalNodeCalls(() -> LocalNode.of(node.get()), () -> open.remove(key)));
     open.put(key, peer);
     if (closed) {
       peer.close();

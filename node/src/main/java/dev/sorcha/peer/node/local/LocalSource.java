@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.local;
 
 import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Gap;
-import dev.sorcha.peer.client.Transport;
+import dev.sorcha.peer.client.NodeCalls;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.Services;
@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Reads the deliveries of a feed, with their bytes. */
-final class LocalSource implements Transport.Source {
+final class LocalSource implements NodeCalls.Source {
 
   /** The interval between checks whether the source or the node has been closed. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -43,7 +43,7 @@ final class LocalSource implements Transport.Source {
   private boolean reading;
   private boolean closed;
 
-  LocalSource(LocalNode node, Transport.Query query) {
+  LocalSource(LocalNode node, NodeCalls.Query query) {
     Services services = node.services();
     this.node = node;
     this.reader = services.reader();
@@ -51,13 +51,13 @@ final class LocalSource implements Transport.Source {
     this.bodies = new BodyPrefetcher(reader, rows);
   }
 
-  private static Feed open(Services services, Transport.Query query) {
+  private static Feed open(Services services, NodeCalls.Query query) {
     return query.topics().isEmpty()
         ? services.messages().transactions(openLog(services, query), query.terms().withEnvelopes())
         : LocalMessages.open(services, query);
   }
 
-  private static Feed openLog(Services services, Transport.Query query) {
+  private static Feed openLog(Services services, NodeCalls.Query query) {
     if (query.subscriber().isEmpty()) {
       return services
           .reader()
@@ -79,15 +79,15 @@ final class LocalSource implements Transport.Source {
                 : subscriptions.begin(ShareOwner.EMBEDDED, name, start));
   }
 
-  static Gate gateOf(Transport.Query query) {
+  static Gate gateOf(NodeCalls.Query query) {
     return Gate.parse(query.terms().words(), query.terms().countsExcess());
   }
 
-  static StartPoint startOf(Transport.Query query) {
+  static StartPoint startOf(NodeCalls.Query query) {
     if (query.since().isPresent()) {
       return new StartPoint.Since(query.since().get().toEpochMilli());
     }
-    return query.after() == Transport.Query.NEWEST
+    return query.after() == NodeCalls.Query.NEWEST
         ? new StartPoint.Newest()
         : new StartPoint.After(Math.max(0, query.after()), query.afterHash());
   }

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.local;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.sorcha.peer.client.Transport.TableUpdate;
+import dev.sorcha.peer.client.NodeCalls.TableUpdate;
 import dev.sorcha.peer.client.ValueTable;
 import dev.sorcha.peer.client.ValuesReceipt;
 import dev.sorcha.peer.node.api.model.ValueJson;

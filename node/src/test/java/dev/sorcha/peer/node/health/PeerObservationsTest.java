@@ -18,7 +18,7 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.link.ClockOffset;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +33,7 @@ final class PeerObservationsTest {
   private static final PeerId PEER = new PeerId("b".repeat(64));
   private static final PeerInfo INFO =
       new PeerInfo(
-          PEER, "192.0.2.7", 5001, List.of(Protocol.GRPC), new Capabilities(true, true, 1));
+          PEER, "192.0.2.7", 5001, List.of(Transport.GRPC), new Capabilities(true, true, 1));
 
   private static final PeerId OTHER = new PeerId("c".repeat(64));
   private static final PeerAddress AT = new PeerAddress("192.0.2.7", 5001);
@@ -109,7 +109,7 @@ final class PeerObservationsTest {
   private void dialFails(Failure failure, boolean shared) {
     sightings.stepped(
         new Input.DialFailed(
-            AT, Protocol.GRPC_STREAM, DialStage.HANDSHAKE, Optional.of(OTHER), failure, shared),
+            AT, Transport.GRPC_STREAM, DialStage.HANDSHAKE, Optional.of(OTHER), failure, shared),
         List.of(
             new Effect.Publish(new NodeEvent.DialFailed(AT, failure)),
             new Effect.Publish(new NodeEvent.CheckFailed(PEER, 1, failure))));
@@ -117,7 +117,7 @@ final class PeerObservationsTest {
 
   static List<Input> acceptances() {
     return List.of(
-        new Input.DialAnswered(AT, Protocol.GRPC, OTHER),
+        new Input.DialAnswered(AT, Transport.GRPC, OTHER),
         new Input.LinkUp(new LinkId(1), OTHER, AT.host(), Direction.OUTBOUND, Optional.of(AT)),
         new Input.RemovalAsked(PEER, new ReplyTo<>(1)),
         new Input.BanAsked(PEER, Optional.empty(), "", new ReplyTo<>(1)));
@@ -174,7 +174,7 @@ final class PeerObservationsTest {
     assertThat(facts().failedHandshakes()).isEqualTo(1);
     assertThat(facts().lastHandshake()).isEqualTo("192.0.2.7:5001, TLS: broken off");
 
-    sightings.stepped(new Input.DialAnswered(AT, Protocol.GRPC, PEER), List.of());
+    sightings.stepped(new Input.DialAnswered(AT, Transport.GRPC, PEER), List.of());
     assertThat(facts().failedHandshakes()).isZero();
   }
 

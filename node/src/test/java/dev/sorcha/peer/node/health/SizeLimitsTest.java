@@ -73,11 +73,11 @@ final class SizeLimitsTest {
   }
 
   @Test
-  void strangerCannotTurnPackingOffAndIsNotRemembered() {
+  void outsiderCannotTurnPackingOffAndIsNotRemembered() {
     SizeLimits limits = start();
 
     assertThat(limits.update(Map.of(new PeerId("3".repeat(64)), 1), Map.of()).anywhere())
-        .isEqualTo(SizeLimits.MIN_OF_STRANGERS);
+        .isEqualTo(SizeLimits.MIN_OF_OUTSIDERS);
     assertThat(limits.update(Map.of(), Map.of()).anywhere()).isEqualTo(SizeLimits.HIGH);
   }
 

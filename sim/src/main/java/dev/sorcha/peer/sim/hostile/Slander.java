@@ -82,7 +82,7 @@ public final class Slander implements FalseTeller.Tale {
   }
 
   private PeerInfo at(PeerId id, String host, int port) {
-    return new PeerInfo(id, host, port, self.protocols(), self.capabilities());
+    return new PeerInfo(id, host, port, self.transports(), self.capabilities());
   }
 
   private PeerId anybody() {

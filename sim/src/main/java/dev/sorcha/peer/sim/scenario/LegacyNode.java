@@ -138,7 +138,7 @@ final class LegacyNode implements Party {
                         row.getKey(),
                         row.getValue().host(),
                         row.getValue().port(),
-                        self.protocols(),
+                        self.transports(),
                         self.capabilities()))
                 .toList();
         yield new Response.Peers(list, known, peers.size());

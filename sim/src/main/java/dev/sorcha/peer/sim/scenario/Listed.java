@@ -15,7 +15,7 @@ import java.util.List;
 final class Listed {
 
   /** An unknown caller that asks every node for a list. */
-  private static final Caller STRANGER = new Caller(new PeerId("5".repeat(64)), "119.1.2.3");
+  private static final Caller OUTSIDER = new Caller(new PeerId("5".repeat(64)), "119.1.2.3");
 
   private final Stage stage;
   private final LinkedHashSet<PeerId> dead = new LinkedHashSet<>();
@@ -37,7 +37,7 @@ final class Listed {
   void probe() {
     Request ask = new Request.ListPeers(Frame.MAX_PEERS);
     for (SimNode node : stage.honestUp()) {
-      node.receive(new Input.Received(STRANGER, ask, stage.network().replies().ask(node)));
+      node.receive(new Input.Received(OUTSIDER, ask, stage.network().replies().ask(node)));
     }
     stage.figure("lists looked through", lists);
   }

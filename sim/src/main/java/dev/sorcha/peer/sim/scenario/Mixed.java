@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;
 import dev.sorcha.peer.sim.world.Digest;
@@ -55,7 +55,7 @@ public record Mixed(
             Network.idOf(seed, 0),
             first.host(),
             first.port(),
-            List.of(Protocol.GRPC),
+            List.of(Transport.GRPC),
             new Capabilities(false, true, GossipConfig.DEFAULT.maxTransactionBytes()));
     for (int i = 1; i < nodes; i++) {
       PeerAddress address = addresses.inPrivateNetwork();

@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +119,8 @@ public final class Network {
             .withArchive(member.history().serves());
     String host = member.saysHost() ? member.address().host() : "";
     int port = member.address().port();
-    PeerInfo self = new PeerInfo(id, host, port, List.of(Protocol.GRPC_STREAM, Protocol.GRPC), all);
+    PeerInfo self =
+        new PeerInfo(id, host, port, List.of(Transport.GRPC_STREAM, Transport.GRPC), all);
     return NodeConfig.defaults(self)
         .withMembership(sabotage.configured(cast.membership()))
         .withLink(sabotage.configured(LinkConfig.DEFAULT))

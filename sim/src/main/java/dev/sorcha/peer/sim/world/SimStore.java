@@ -69,7 +69,7 @@ final class SimStore {
 
   private final LinkedHashMap<TxId, Long> sequences = new LinkedHashMap<>();
   private final LinkedHashMap<TxId, StoredState.OutboxRow> outbox = new LinkedHashMap<>();
-  private final SimBacklog backlog = new SimBacklog(outbox, sequences);
+  private final SimSpill spill = new SimSpill(outbox, sequences);
   private final LinkedHashMap<TxId, DeadLetter> dead = new LinkedHashMap<>();
   private final LinkedHashMap<BootstrapNode, BootstrapNode> pins = new LinkedHashMap<>();
 
@@ -138,7 +138,7 @@ final class SimStore {
             tableKey,
             List.copyOf(reputations.values()),
             List.of())
-        .withBacklog(backlog.groups())
+        .withSpill(spill.groups())
         .with(
             new StoredState.History(
                 catchUp,
@@ -188,7 +188,7 @@ final class SimStore {
   }
 
   private boolean isPrunable(TxId id) {
-    return !outbox.containsKey(id) && !backlog.has(id) && !dead.containsKey(id);
+    return !outbox.containsKey(id) && !spill.has(id) && !dead.containsKey(id);
   }
 
   /** From now on, the disk remembers this many IDs and keeps half as many bodies. */
@@ -276,8 +276,8 @@ final class SimStore {
         boolean fresh = put(transaction);
         TxId id = transaction.id();
         long sequence = sequences.getOrDefault(id, 0L);
-        if (backlog.has(id)) {
-          tell(backlog.handle(new Change.TakeOne(Input.BacklogAnswered.UNASKED, id)));
+        if (spill.has(id)) {
+          tell(spill.handle(new Change.TakeOne(Input.SpillAnswered.UNASKED, id)));
         }
         boolean queued = !outbox.containsKey(id) && !dead.containsKey(id);
         if (queued) {
@@ -298,7 +298,7 @@ final class SimStore {
         }
       }
       case Change.Large large -> commit(large);
-      case Change.OfBacklog request -> tell(backlog.handle(request));
+      case Change.OfSpill request -> tell(spill.handle(request));
       case Change.Release(var id) -> ledger.onOutboxChanged(outbox.remove(id) == null ? 0 : -1);
       case Change.Attempted attempted ->
           outbox.computeIfPresent(attempted.id(), (id, row) -> tried(row, attempted));

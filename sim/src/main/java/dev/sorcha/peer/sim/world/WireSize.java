@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.boundary.StatementQuery;
 import dev.sorcha.peer.core.boundary.Symbol;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import java.util.List;
 
 /**
@@ -101,9 +101,9 @@ public final class WireSize {
           case Frame.History.Get(var after, var ids) -> NUMBER + ids.size() * ID;
           case Frame.History.Bodies(var bodies) ->
               bodies.stream().mapToInt(body -> body.size() + 4).sum();
-          case Frame.History.AskStreams(_, var marks) ->
-              NUMBER + marks.stream().mapToInt(StreamMark::sizeBytes).sum();
-          case Frame.History.StreamsPassed(_, var passed) -> NUMBER * (1 + passed.size());
+          case Frame.History.AskStrands(_, var marks) ->
+              NUMBER + marks.stream().mapToInt(StrandMark::sizeBytes).sum();
+          case Frame.History.StrandsPassed(_, var passed) -> NUMBER * (1 + passed.size());
           case Frame.History.Compare(_, Comparison.AskEnds ask) ->
               2 * NUMBER + ask.afterTopic().length() + (ask.origin().isPresent() ? ID : 0);
           case Frame.History.Compare(_, Comparison.AskOffer(var origin, var lack, _, var limit)) ->

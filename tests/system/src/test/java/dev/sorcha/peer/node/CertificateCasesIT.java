@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.Certificates.Authority;
 import dev.sorcha.peer.node.Certificates.Wish;
 import dev.sorcha.peer.node.keys.NodeIdentity;
@@ -260,7 +260,7 @@ final class CertificateCasesIT {
           new Effect.Dial(
               new PeerAddress("127.0.0.1", other.port.port()),
               Optional.empty(),
-              Protocol.GRPC_STREAM));
+              Transport.GRPC_STREAM));
     }
 
     void dial(Port other, PeerId expected) {
@@ -268,7 +268,7 @@ final class CertificateCasesIT {
           new Effect.Dial(
               new PeerAddress("127.0.0.1", other.port.port()),
               Optional.of(expected),
-              Protocol.GRPC_STREAM));
+              Transport.GRPC_STREAM));
     }
 
     <I extends Input> I await(Class<I> kind, Predicate<I> wanted) throws InterruptedException {

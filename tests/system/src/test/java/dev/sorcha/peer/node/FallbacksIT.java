@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.link.LadderConfig;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.facts.Gap;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ final class FallbacksIT {
 
   @ParameterizedTest
   @CsvSource({"REST", "GRPC"})
-  void damagedTransactionIsRepaired(Protocol transport) throws Exception {
+  void damagedTransactionIsRepaired(Transport transport) throws Exception {
     Site site = receiveOneAndStop(transport);
     Path segment = root.resolve("branch/tx_queue.db.log/0000000000000000001.log");
     String log = Files.readString(segment, StandardCharsets.ISO_8859_1);
@@ -55,7 +55,7 @@ final class FallbacksIT {
   /** The specified calls offer no way to ask a peer for what was missed. */
   @ParameterizedTest
   @CsvSource({"REST", "GRPC"})
-  void absenceThatThePeerCannotListIsAGap(Protocol transport) throws Exception {
+  void absenceThatThePeerCannotListIsAGap(Transport transport) throws Exception {
     Site site = receiveOneAndStop(transport);
     sendFromAnotherSite(site.hub(), 20);
 
@@ -67,11 +67,11 @@ final class FallbacksIT {
             () -> assertThat(gapAfterTheFirst(branch).map(Gap::cause)).contains(Gap.Cause.ABSENT));
   }
 
-  private Site receiveOneAndStop(Protocol transport) throws StartException {
+  private Site receiveOneAndStop(Transport transport) throws StartException {
     PeerNode hub =
         nodes.start(
             preferring(transport, nodes.settings("hub"))
-                .with(changes -> changes.served = Set.of(Protocol.GRPC, Protocol.REST)));
+                .with(changes -> changes.served = Set.of(Transport.GRPC, Transport.REST)));
     NodeSettings settings =
         preferring(transport, nodes.settings("branch", hub))
             .with(changes -> changes.served = Set.of(transport));
@@ -86,7 +86,7 @@ final class FallbacksIT {
     return new Site(hub, settings);
   }
 
-  private static NodeSettings preferring(Protocol transport, NodeSettings settings) {
+  private static NodeSettings preferring(Transport transport, NodeSettings settings) {
     LadderConfig ladder = LadderConfig.DEFAULT.withPreferred(transport);
     return settings.with(changes -> changes.link = changes.link.withLadder(ladder));
   }

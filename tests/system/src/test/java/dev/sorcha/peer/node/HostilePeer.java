@@ -12,7 +12,7 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.CallTimeouts;
@@ -129,7 +129,7 @@ final class HostilePeer implements AutoCloseable {
             new PeerTls(identity, rules),
             new PortOptions(
                 1 << 20,
-                Set.of(Protocol.values()),
+                Set.of(Transport.values()),
                 true,
                 Optional.empty(),
                 FrontEnds.NONE,
@@ -163,7 +163,7 @@ final class HostilePeer implements AutoCloseable {
   private void dialTargets() {
     for (PeerAddress target : targets) {
       if (!links.containsValue(Optional.of(target)) && dialled.add(target)) {
-        port.dial(new Effect.Dial(target, Optional.empty(), Protocol.GRPC_STREAM));
+        port.dial(new Effect.Dial(target, Optional.empty(), Transport.GRPC_STREAM));
       }
     }
   }
@@ -206,7 +206,7 @@ final class HostilePeer implements AutoCloseable {
   /** An entry about a peer, true or not. */
   static PeerInfo info(PeerId peer, String host, int port) {
     return new PeerInfo(
-        peer, host, port, List.of(Protocol.GRPC_STREAM), new Capabilities(true, true, 1 << 20));
+        peer, host, port, List.of(Transport.GRPC_STREAM), new Capabilities(true, true, 1 << 20));
   }
 
   /** Begins to listen, so that nodes can dial the peer. */

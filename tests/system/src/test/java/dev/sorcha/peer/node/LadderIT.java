@@ -12,8 +12,8 @@ import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.ports.Ports;
 import java.net.InetAddress;
@@ -61,7 +61,7 @@ final class LadderIT {
     nodes.close();
   }
 
-  private PeerNode server(int port, Protocol... served) throws StartException {
+  private PeerNode server(int port, Transport... served) throws StartException {
     return nodes.start(
         nodes
             .settings("server")
@@ -86,24 +86,24 @@ final class LadderIT {
 
   @Test
   void fallsBackToCallsIfStreamsAreRefused() throws Exception {
-    PeerNode server = server(0, Protocol.GRPC, Protocol.REST);
+    PeerNode server = server(0, Transport.GRPC, Transport.REST);
     LoneCaller caller = calls(LadderConfig.DEFAULT, server);
 
-    NodeEvent.RungChosen chosen = caller.awaitRung(Protocol.GRPC);
+    NodeEvent.TransportChosen chosen = caller.awaitTransport(Transport.GRPC);
     assertThat(chosen.reason())
         .startsWith("stream refused: UNIMPLEMENTED")
         .contains("unary in use");
     assertThat(caller.age()).isLessThan(Duration.ofSeconds(30));
     assertThat(caller.pathTo(server.id())).isEqualTo("unary");
-    assertThat(caller.dialled()).containsExactly(Protocol.GRPC_STREAM, Protocol.GRPC);
+    assertThat(caller.dialled()).containsExactly(Transport.GRPC_STREAM, Transport.GRPC);
   }
 
   @Test
   void fallsBackToRestThenUpgradesToAStream() throws Exception {
-    PeerNode server = server(0, Protocol.REST);
+    PeerNode server = server(0, Transport.REST);
     LoneCaller caller = calls(QUICK, server);
 
-    NodeEvent.RungChosen chosen = caller.awaitRung(Protocol.REST);
+    NodeEvent.TransportChosen chosen = caller.awaitTransport(Transport.REST);
     assertThat(chosen.reason())
         .startsWith("stream refused: UNIMPLEMENTED")
         .contains("unary refused: UNIMPLEMENTED")
@@ -112,12 +112,12 @@ final class LadderIT {
     assertThat(caller.age()).isLessThan(Duration.ofSeconds(30));
     assertThat(caller.pathTo(server.id())).isEqualTo("rest");
     caller.awaitEvent(
-        NodeEvent.RungChosen.class, event -> event.reason().endsWith("REST stays in use"));
+        NodeEvent.TransportChosen.class, event -> event.reason().endsWith("REST stays in use"));
 
     server.close();
-    PeerNode unblocked = server(server.peerAddress().port(), Protocol.values());
+    PeerNode unblocked = server(server.peerAddress().port(), Transport.values());
     assertThat(unblocked.id()).isEqualTo(server.id());
-    assertThat(caller.awaitRung(Protocol.GRPC_STREAM).nextTry()).isEmpty();
+    assertThat(caller.awaitTransport(Transport.GRPC_STREAM).nextTry()).isEmpty();
     await().atMost(Nodes.SOON).until(() -> caller.pathTo(server.id()).equals("stream out"));
   }
 
@@ -132,13 +132,13 @@ final class LadderIT {
               new PeerAddress("127.0.0.1", server.getAddress().getPort()),
               Optional.of(identity.id()));
 
-      NodeEvent.RungChosen chosen = caller.awaitRung(Protocol.REST);
+      NodeEvent.TransportChosen chosen = caller.awaitTransport(Transport.REST);
       assertThat(chosen.reason())
           .startsWith("stream refused: UNIMPLEMENTED (no HTTP/2 there); link over REST refused")
           .contains("; REST in use");
       assertThat(caller.age()).isLessThan(Duration.ofSeconds(30));
       assertThat(caller.dialled())
-          .containsExactly(Protocol.GRPC_STREAM, Protocol.REST, Protocol.REST);
+          .containsExactly(Transport.GRPC_STREAM, Transport.REST, Transport.REST);
     } finally {
       server.stop(0);
     }
@@ -186,7 +186,7 @@ final class LadderIT {
           .startsWith("stream timed out after")
           .contains("; link over REST timed out after");
       assertThat(caller.age()).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(30));
-      assertThat(caller.dialled()).startsWith(Protocol.GRPC_STREAM, Protocol.REST);
+      assertThat(caller.dialled()).startsWith(Transport.GRPC_STREAM, Transport.REST);
     }
   }
 
@@ -228,7 +228,7 @@ final class LadderIT {
 
   @Test
   void wrongCertificateCausesNoFallback() throws Exception {
-    PeerNode server = server(0, Protocol.values());
+    PeerNode server = server(0, Transport.values());
     LoneCaller caller =
         calls(LadderConfig.DEFAULT, server.peerAddress(), Optional.of(new PeerId("ab".repeat(32))));
 
@@ -236,6 +236,6 @@ final class LadderIT {
     assertThat(failed.failure().kind()).isEqualTo(Failure.Kind.IDENTITY);
     assertThat(failed.failure().detail()).contains("another key answered");
     assertThat(caller.age()).isLessThan(Duration.ofSeconds(30));
-    assertThat(caller.dialled()).containsOnly(Protocol.GRPC_STREAM);
+    assertThat(caller.dialled()).containsOnly(Transport.GRPC_STREAM);
   }
 }

@@ -15,7 +15,7 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.loop.EventLoop;
 import dev.sorcha.peer.node.loop.Mailbox;
@@ -65,12 +65,12 @@ final class LoneCaller implements AutoCloseable {
             identity.id(),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new PeerTls(identity, TrustRules.open("")),
-            TestOptions.of(1 << 20, Set.of(Protocol.values()), true, proxy),
+            TestOptions.of(1 << 20, Set.of(Transport.values()), true, proxy),
             (tx, place, then) -> then.accept(Optional.empty()),
             () -> 0,
             mailbox);
     PeerInfo self =
-        new PeerInfo(id, "", 0, List.of(Protocol.values()), new Capabilities(true, true, 1 << 20));
+        new PeerInfo(id, "", 0, List.of(Transport.values()), new Capabilities(true, true, 1 << 20));
     NodeConfig config = NodeConfig.defaults(self).withLink(LinkConfig.DEFAULT.withLadder(ladder));
     mailbox.put(new Input.Started(StoredState.EMPTY, List.of(first)));
     this.loop =
@@ -93,7 +93,8 @@ final class LoneCaller implements AutoCloseable {
       }
       case Effect.Send(var link, var dialect, var frame, _) -> port.send(link, dialect, frame);
       case Effect.Close(var link, _) -> port.close(link);
-      case Effect.Call(var to, var at, var rung, var request) -> port.call(to, at, rung, request);
+      case Effect.Call(var to, var at, var transport, var request) ->
+          port.call(to, at, transport, request);
       case Effect.OfRelay work -> port.relay(work);
       case Effect.HangUp(var to, var at) -> port.hangUp(to, at);
       case Effect.StopReading(var peer, var time) -> port.stopReading(peer, time);
@@ -127,8 +128,8 @@ final class LoneCaller implements AutoCloseable {
         .orElseThrow();
   }
 
-  NodeEvent.RungChosen awaitRung(Protocol rung) {
-    return awaitEvent(NodeEvent.RungChosen.class, event -> event.rung() == rung);
+  NodeEvent.TransportChosen awaitTransport(Transport transport) {
+    return awaitEvent(NodeEvent.TransportChosen.class, event -> event.transport() == transport);
   }
 
   /** Returns the time since the creation. */
@@ -148,7 +149,7 @@ final class LoneCaller implements AutoCloseable {
     return mailbox.ask(Input.NodeAsked::new).get(SOON.toSeconds(), TimeUnit.SECONDS).status();
   }
 
-  List<Protocol> dialled() {
+  List<Transport> dialled() {
     return dials.stream().map(Effect.Dial::transport).toList();
   }
 

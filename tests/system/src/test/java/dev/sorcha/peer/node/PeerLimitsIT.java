@@ -55,11 +55,11 @@ final class PeerLimitsIT {
     return nodes.start(nodes.settings(name).with(changes -> changes.limits = limits));
   }
 
-  private Stranger strangerTo(PeerNode node) throws Exception {
-    return new Stranger(root.resolve("stranger"), node.peerAddress());
+  private Outsider strangerTo(PeerNode node) throws Exception {
+    return new Outsider(root.resolve("stranger"), node.peerAddress());
   }
 
-  private static Optional<Duration> ping(Stranger stranger, Way way, int number) throws Exception {
+  private static Optional<Duration> ping(Outsider stranger, Way way, int number) throws Exception {
     if (way == Way.RECONNECTING && number % 200 == 199) {
       stranger.reconnect();
     }
@@ -67,7 +67,7 @@ final class PeerLimitsIT {
     return rest ? stranger.pingOverRest() : stranger.pingOverGrpc();
   }
 
-  private static int answered(Stranger stranger, Way way, int calls) throws Exception {
+  private static int answered(Outsider stranger, Way way, int calls) throws Exception {
     int answered = 0;
     for (int i = 0; i < calls; i++) {
       answered += ping(stranger, way, i).isEmpty() ? 1 : 0;
@@ -79,7 +79,7 @@ final class PeerLimitsIT {
   @EnumSource(Way.class)
   void thousandCallsAreAnswered(Way way) throws Exception {
     PeerNode node = node("alder", LIMITS);
-    try (Stranger stranger = strangerTo(node)) {
+    try (Outsider stranger = strangerTo(node)) {
       assertThat(answered(stranger, way, 1_100)).isEqualTo(1_000);
       assertThat(ping(stranger, way, 0).orElseThrow())
           .isBetween(Duration.ZERO, Duration.ofSeconds(605));
@@ -89,7 +89,7 @@ final class PeerLimitsIT {
 
   @Test
   void withoutLimitEveryCallIsAnswered() throws Exception {
-    try (Stranger stranger = strangerTo(node("alder", NONE))) {
+    try (Outsider stranger = strangerTo(node("alder", NONE))) {
       assertThat(answered(stranger, Way.BOTH, 1_100)).isEqualTo(1_100);
     }
   }
@@ -100,7 +100,7 @@ final class PeerLimitsIT {
       names = {"GRPC", "REST"})
   void callIsAnsweredAfterTheGivenPause(Way way) throws Exception {
     LimitsConfig limits = LimitsConfig.DEFAULT.withWindow(Duration.ofSeconds(3)).withRequests(20);
-    try (Stranger stranger = strangerTo(node("alder", limits))) {
+    try (Outsider stranger = strangerTo(node("alder", limits))) {
       assertThat(answered(stranger, way, 20)).isEqualTo(20);
       Duration pause = ping(stranger, way, 0).orElseThrow();
 
@@ -123,7 +123,7 @@ final class PeerLimitsIT {
   void furtherTransactionsCountAsAnnouncements() throws Exception {
     PeerNode node = node("alder", LIMITS);
     List<Transaction> bodies = some(130, 500);
-    try (Stranger stranger = strangerTo(node)) {
+    try (Outsider stranger = strangerTo(node)) {
       StreamObserver<PeerMessage> link = stranger.link();
       bodies.forEach(body -> link.onNext(stranger.body(body)));
       Nodes.awaitHeld(bodies.get(99), node);
@@ -154,7 +154,7 @@ final class PeerLimitsIT {
     Duration window = Duration.ofSeconds(6);
     LimitsConfig limits = LimitsConfig.DEFAULT.withBytes(max).withWindow(window);
     PeerNode node = node("alder", limits);
-    try (Stranger stranger = strangerTo(node)) {
+    try (Outsider stranger = strangerTo(node)) {
       long began = System.nanoTime();
       long sent = 0;
       int calls = 0;
@@ -170,7 +170,7 @@ final class PeerLimitsIT {
       assertThat(Nodes.status(node).limitsOf(stranger.id())).contains(Limit.BYTES);
     }
     PeerNode control = node("birch", NONE.withWindow(window));
-    try (Stranger stranger = strangerTo(control)) {
+    try (Outsider stranger = strangerTo(control)) {
       for (long sent = 0; sent < 3 * max; ) {
         sent += send(stranger, way, 0);
       }
@@ -178,7 +178,7 @@ final class PeerLimitsIT {
     }
   }
 
-  private static long send(Stranger stranger, Way way, int number) throws Exception {
+  private static long send(Outsider stranger, Way way, int number) throws Exception {
     if (way == Way.RECONNECTING && number % 10 == 9) {
       stranger.reconnect();
     }

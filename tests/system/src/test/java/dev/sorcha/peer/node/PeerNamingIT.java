@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.cli.CommandRun;
 import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.config.SecuritySettings;
@@ -37,8 +37,8 @@ final class PeerNamingIT {
   }
 
   @ParameterizedTest
-  @EnumSource(Protocol.class)
-  void bothEndsOfEveryTransportLearnAClaimedName(Protocol transport) throws Exception {
+  @EnumSource(Transport.class)
+  void bothEndsOfEveryTransportLearnAClaimedName(Transport transport) throws Exception {
     PeerNode alder = nodes.start(using(transport, settings("alder", "alder")));
     PeerNode birch = nodes.start(using(transport, settings("birch", "Björk 東京", alder)));
 
@@ -103,9 +103,9 @@ final class PeerNamingIT {
         });
   }
 
-  private static NodeSettings using(Protocol transport, NodeSettings settings) {
+  private static NodeSettings using(Transport transport, NodeSettings settings) {
     return settings.with(changes -> {
-      changes.served = transport == Protocol.REST ? Set.of(transport) : changes.served;
+      changes.served = transport == Transport.REST ? Set.of(transport) : changes.served;
       changes.link = changes.link.withLadder(changes.link.ladder().withPreferred(transport));
     });
   }

@@ -36,7 +36,7 @@ final class PeerPortErrorsIT {
                 _ -> {
                   throw new NoClassDefFoundError("a/Library");
                 });
-        Stranger peer = new Stranger(root.resolve("peer"), LimitedPort.at(port))) {
+        Outsider peer = new Outsider(root.resolve("peer"), LimitedPort.at(port))) {
       assertThatExceptionOfType(StatusRuntimeException.class)
           .isThrownBy(peer::pingOverGrpc)
           .withMessage(STATUS);
@@ -54,7 +54,7 @@ final class PeerPortErrorsIT {
     Response wrong = new Response.NotFound(new Request.Get(TxId.hash(new byte[1])));
     try (LoggedErrors log = new LoggedErrors();
         PeerPort port = LimitedPort.answering(root.resolve("node"), _ -> Optional.of(wrong));
-        Stranger peer = new Stranger(root.resolve("peer"), LimitedPort.at(port))) {
+        Outsider peer = new Outsider(root.resolve("peer"), LimitedPort.at(port))) {
       assertThatExceptionOfType(StatusRuntimeException.class)
           .isThrownBy(peer::pingOverGrpc)
           .withMessage(STATUS);

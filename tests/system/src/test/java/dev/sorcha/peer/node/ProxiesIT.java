@@ -8,8 +8,8 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.config.AddressSettings;
 import dev.sorcha.peer.node.config.FrontEndSettings;
 import dev.sorcha.peer.node.config.NodeSettings;
@@ -133,7 +133,7 @@ final class ProxiesIT {
 
   @ParameterizedTest
   @CsvSource({"GRPC_STREAM, stream out", "REST, rest"})
-  void linkCrossesTinyproxyAndNginx(Protocol transport, String path) throws Exception {
+  void linkCrossesTinyproxyAndNginx(Transport transport, String path) throws Exception {
     PeerNode hub = nodes.start("hub");
     int port = Ports.unused();
     WebProxy proxy =

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,13 +29,13 @@ final class SlowDialsIT {
       PeerNode hub = nodes.start(nodes.settings("hub"));
       PeerNode withoutStreams =
           nodes.start(
-              nodes.settings("old").with(changes -> changes.served = Set.of(Protocol.REST)));
+              nodes.settings("old").with(changes -> changes.served = Set.of(Transport.REST)));
       try (EmulatedLine first = lineTo(hub);
           EmulatedLine second = lineTo(hub);
           EmulatedLine third = lineTo(withoutStreams);
-          LoneCaller unary = caller(Protocol.GRPC, first);
-          LoneCaller upgraded = caller(Protocol.REST, second);
-          LoneCaller rest = caller(Protocol.REST, third)) {
+          LoneCaller unary = caller(Transport.GRPC, first);
+          LoneCaller upgraded = caller(Transport.REST, second);
+          LoneCaller rest = caller(Transport.REST, third)) {
         await()
             .atMost(Duration.ofMinutes(2))
             .untilAsserted(() ->
@@ -54,7 +54,7 @@ final class SlowDialsIT {
     return new EmulatedLine(EmulatedLine.Speed.SLOWEST_SUPPORTED, hub.peerAddress().port());
   }
 
-  private LoneCaller caller(Protocol transport, EmulatedLine line) throws Exception {
+  private LoneCaller caller(Transport transport, EmulatedLine line) throws Exception {
     return new LoneCaller(
         root.resolve("caller-" + line.port()),
         LadderConfig.DEFAULT.withPreferred(transport),

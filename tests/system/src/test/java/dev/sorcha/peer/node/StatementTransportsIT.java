@@ -15,7 +15,7 @@ import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.boundary.StatementPage;
 import dev.sorcha.peer.core.boundary.StatementQuery;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.keys.KeyFiles;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.loop.CoreInbox;
@@ -100,7 +100,7 @@ final class StatementTransportsIT {
 
   @ParameterizedTest
   @EnumSource(names = {"GRPC", "REST"})
-  void callCarriesStatementsInBothDirections(Protocol transport) throws Exception {
+  void callCarriesStatementsInBothDirections(Transport transport) throws Exception {
     Request.Statements call = new Request.Statements(QUERY, genuine.subList(0, 1));
     StatementPage page = new StatementPage(genuine.subList(1, 2), true);
 
@@ -116,7 +116,7 @@ final class StatementTransportsIT {
 
   @ParameterizedTest
   @EnumSource(names = {"GRPC", "REST"})
-  void callWithAForgedStatementIsRefused(Protocol transport) throws Exception {
+  void callWithAForgedStatementIsRefused(Transport transport) throws Exception {
     Request call = new Request.Statements(QUERY, forged);
 
     caller.port.call(called.identity.id(), called.address(), transport, call);
@@ -127,7 +127,7 @@ final class StatementTransportsIT {
 
   @Test
   void linkCarriesGenuineStatementsAndDropsForgedOnes() throws Exception {
-    caller.port.dial(new Effect.Dial(called.address(), Optional.empty(), Protocol.GRPC_STREAM));
+    caller.port.dial(new Effect.Dial(called.address(), Optional.empty(), Transport.GRPC_STREAM));
     LinkId link = caller.await(Input.LinkUp.class).link();
 
     for (Frame frame :

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.TestOptions;
 import dev.sorcha.peer.node.peerport.proxy.NoProxy;
 import dev.sorcha.peer.node.peerport.proxy.WebProxy;
@@ -36,7 +36,7 @@ final class WebProxyIT {
   void connectsThroughAnHttpProxy() throws Exception {
     PeerNode server =
         nodes.start(
-            nodes.settings("alder").with(changes -> changes.served = Set.of(Protocol.REST)));
+            nodes.settings("alder").with(changes -> changes.served = Set.of(Transport.REST)));
     try (ConnectProxy proxy = new ConnectProxy();
         LoneCaller caller =
             new LoneCaller(
@@ -44,7 +44,7 @@ final class WebProxyIT {
                 LadderConfig.DEFAULT,
                 Optional.of(TestOptions.proxyAt(proxy.port())),
                 new BootstrapNode(server.peerAddress(), Optional.of(server.id())))) {
-      caller.awaitRung(Protocol.REST);
+      caller.awaitTransport(Transport.REST);
 
       assertThat(proxy.asked()).contains("CONNECT " + server.peerAddress() + " HTTP/1.1");
       assertThat(caller.pathTo(server.id())).isEqualTo("rest");
@@ -89,7 +89,7 @@ final class WebProxyIT {
   void connectsThroughASocksProxy(WebProxy.Kind kind) throws Exception {
     PeerNode server =
         nodes.start(
-            nodes.settings("alder").with(changes -> changes.served = Set.of(Protocol.REST)));
+            nodes.settings("alder").with(changes -> changes.served = Set.of(Transport.REST)));
     try (SocksProxy proxy = new SocksProxy();
         LoneCaller caller =
             new LoneCaller(
@@ -97,7 +97,7 @@ final class WebProxyIT {
                 LadderConfig.DEFAULT,
                 Optional.of(new WebProxy(kind, "127.0.0.1", proxy.port(), "", "", NoProxy.NONE)),
                 new BootstrapNode(server.peerAddress(), Optional.of(server.id())))) {
-      caller.awaitRung(Protocol.REST);
+      caller.awaitTransport(Transport.REST);
 
       assertThat(proxy.asked()).contains(server.peerAddress().toString());
     }

@@ -11,8 +11,8 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.service.admin.NodeFacts;
 import dev.sorcha.peer.node.facts.Measured;
@@ -132,7 +132,7 @@ public final class ApiSamples {
         0,
         "",
         peer.nextCheck(),
-        List.of(new NodeStatus.Way(Protocol.GRPC_STREAM, 3, 2, Optional.empty())),
+        List.of(new NodeStatus.TransportTries(Transport.GRPC_STREAM, 3, 2, Optional.empty())),
         new NodeStatus.Signs(
             NodeStatus.Presence.SILENT,
             Optional.of(heardAt),
@@ -195,7 +195,7 @@ public final class ApiSamples {
         0,
         "",
         view.nextCheck(),
-        view.ways());
+        view.transports());
   }
 
   public static TxId id(int number) {

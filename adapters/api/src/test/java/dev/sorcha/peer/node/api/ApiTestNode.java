@@ -14,8 +14,8 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.api.http.TestApis;
 import dev.sorcha.peer.node.api.listener.Binding;
@@ -129,7 +129,7 @@ public final class ApiTestNode implements AutoCloseable {
             ApiSamples.SELF,
             "192.0.2.1",
             5001,
-            List.of(Protocol.values()),
+            List.of(Transport.values()),
             new Capabilities(true, true, 10 << 20));
     core = new ScriptedCore(mailbox, store, NodeConfig.defaults(self));
     monitor = new TestMonitor(folder);

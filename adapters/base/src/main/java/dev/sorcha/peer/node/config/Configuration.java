@@ -6,8 +6,8 @@ import dev.sorcha.peer.core.guard.LimitsConfig;
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.membership.MembershipConfig;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.TopicPatterns;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.core.trace.TraceConfig;
 import dev.sorcha.peer.node.config.SecuritySettings.Trust;
@@ -351,7 +351,7 @@ public record Configuration(
 
     private LadderConfig ladder() {
       return LadderConfig.DEFAULT
-          .withPreferred(one(Keys.PREFERRED_PROTOCOL).flatMap(Protocol::ofWireName).orElseThrow())
+          .withPreferred(one(Keys.PREFERRED_PROTOCOL).flatMap(Transport::ofWireName).orElseThrow())
           .withRetryDelay(value(Keys.RETRY_DELAY))
           .withMaxRetries(value(Keys.MAX_RETRIES))
           .withBreakerThreshold(value(Keys.BREAKER_THRESHOLD))

@@ -6,8 +6,8 @@ import dev.sorcha.peer.core.guard.LimitsConfig;
 import dev.sorcha.peer.core.link.LinkConfig;
 import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import dev.sorcha.peer.core.trace.TraceConfig;
@@ -77,7 +77,7 @@ public record NodeSettings(
     TraceConfig trace,
     AddressSettings address,
     SecuritySettings security,
-    Set<Protocol> served,
+    Set<Transport> served,
     boolean compression,
     Duration connectTimeout,
     List<String> notInForce,
@@ -194,7 +194,7 @@ public record NodeSettings(
     public GuardConfig guard = GuardConfig.DEFAULT;
     public LimitsConfig limits = LimitsConfig.DEFAULT;
     public TraceConfig trace = TraceConfig.DEFAULT;
-    public Set<Protocol> served = Set.of(Protocol.values());
+    public Set<Transport> served = Set.of(Transport.values());
     public boolean compression = true;
     public Duration connectTimeout = Duration.ofSeconds(30);
     public Duration notificationTimeout = DEFAULT_NOTIFICATION_TIMEOUT;

@@ -64,7 +64,7 @@ final class FlightRecorder {
       case Input.SubmittedBatch _ -> true;
       case Input.Loaded(var id, var body, var reader) ->
           body.filter(FlightRecorder::isLarge).isPresent();
-      case Input.BodiesLoaded _, Input.BacklogAnswered _ -> true;
+      case Input.BodiesLoaded _, Input.SpillAnswered _ -> true;
       case Input.FrameArrived(var link, Frame.Body(var claimed, var body), var ours) ->
           isLarge(body);
       case Input.FrameArrived(var link, Frame.Push push, var ours) -> isLarge(push);

@@ -8,7 +8,7 @@ import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +41,7 @@ final class ExposureTest {
             new PeerId("a".repeat(64)),
             host,
             5001,
-            List.of(Protocol.GRPC),
+            List.of(Transport.GRPC),
             new Capabilities(true, true, 1)),
         StoredPeer.Standing.TRIED,
         true,

@@ -366,7 +366,7 @@ public final class Issuer {
           "this node is not the network's authority: ask for a new invitation");
     }
     String hash = Invitation.hashOf(secret);
-    // A stranger can neither make this node read its key nor learn where the key is.
+    // An outsider can neither make this node read its key nor learn where the key is.
     if (upkeep.preview(clock.instant()).invitation(hash).isEmpty()) {
       throw unknownInvitation();
     }

@@ -95,7 +95,7 @@ public final class CallerInterceptor implements ServerInterceptor {
                 refused, authorizer.network(), authorizer.rules().removalOf(caller.id())));
         return new ServerCall.Listener<>() {};
       }
-      // Strangers may call the membership service.
+      // Outsiders may call the membership service.
       boolean isPeer = !isAboutMembership(call.getMethodDescriptor());
       if (isPeer) {
         authorizer.rules().claimedNames().onClaim(caller.id(), NameHeader.of(headers));

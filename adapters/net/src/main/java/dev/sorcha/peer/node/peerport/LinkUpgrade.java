@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.peerport;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.stream.Stream;
@@ -29,7 +29,7 @@ public final class LinkUpgrade {
   private LinkUpgrade() {}
 
   /**
-   * @param network named so that a peer without the upgrade does not report a stranger
+   * @param network named so that a peer without the upgrade does not report an outsider
    */
   static ByteBuf request(PeerAddress to, String network) {
     String named = network.isEmpty() ? "" : NetworkHeader.NAME + ": " + network + "\r\n";
@@ -58,8 +58,8 @@ public final class LinkUpgrade {
   }
 
   /** Returns the transport with which an accepted connection began. */
-  public static Protocol transportOf(SSLSession session) {
-    return session.getValue(UPGRADED) == null ? Protocol.GRPC_STREAM : Protocol.REST;
+  public static Transport transportOf(SSLSession session) {
+    return session.getValue(UPGRADED) == null ? Transport.GRPC_STREAM : Transport.REST;
   }
 
   private static ByteBuf bytes(String text) {

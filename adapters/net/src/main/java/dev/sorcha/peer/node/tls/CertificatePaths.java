@@ -42,7 +42,7 @@ final class CertificatePaths {
     return search.paths;
   }
 
-  /** Verifies from the anchor downwards, so that no work is done with a stranger's key. */
+  /** Verifies from the anchor downwards, so that no work is done with an outsider's key. */
   static boolean hasValidSignatures(List<X509Certificate> path) {
     for (int i = path.size() - 1; i > 0; i--) {
       if (!isSignedBy(path.get(i - 1), path.get(i))) {

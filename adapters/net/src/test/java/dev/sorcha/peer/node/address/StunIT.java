@@ -103,12 +103,12 @@ final class StunIT {
   @Test
   void ignoresAnAnswerFromAnotherAddress() throws Exception {
     try (StunClient client = StunClient.open(LOCAL);
-        StunClient stranger = StunClient.open(LOCAL);
+        StunClient outsider = StunClient.open(LOCAL);
         StunServer server =
             StunServer.start(question -> {
               try {
                 // The right ID, but from a socket that was not asked.
-                stranger.sendRaw(StunServer.success(question.id(), 666, LIE), question.from());
+                outsider.sendRaw(StunServer.success(question.id(), 666, LIE), question.from());
               } catch (IOException broken) {
                 throw new IllegalStateException(broken);
               }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.carrier.Carrier;
 import dev.sorcha.peer.node.peerport.carrier.Connector;
 import dev.sorcha.peer.node.peerport.carrier.Route;
@@ -143,7 +143,7 @@ final class ConnectorIT {
 
   @ParameterizedTest
   @EnumSource
-  void sendsTheDialledNameAsTheServerName(Protocol transport) throws IOException {
+  void sendsTheDialledNameAsTheServerName(Transport transport) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName("localhost"))) {
       server.setSoTimeout(60_000);
       ports.caller.dial(

@@ -8,7 +8,7 @@ import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -38,7 +38,7 @@ final class LateGreetingIT {
               mayOpen.acquireUninterruptibly();
             }
           };
-      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Protocol.GRPC_STREAM));
+      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Transport.GRPC_STREAM));
       LinkId accepted = ((Input.LinkUp) ports.outcomes.take()).link();
       opening.acquire();
 

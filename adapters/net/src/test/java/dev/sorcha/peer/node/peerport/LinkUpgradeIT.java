@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.wiring.LimitedPort;
 import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import java.io.BufferedReader;
@@ -56,7 +56,7 @@ final class LinkUpgradeIT {
 
       assertThat(List.of(accepted.peer(), dialled.peer()))
           .containsExactly(ports.callerId, ports.calledId);
-      assertThat(List.of(accepted.transport(), dialled.transport())).containsOnly(Protocol.REST);
+      assertThat(List.of(accepted.transport(), dialled.transport())).containsOnly(Transport.REST);
       assertThat(ports.asked).as("the ping does not reach the core").isEmpty();
     }
   }
@@ -68,7 +68,7 @@ final class LinkUpgradeIT {
 
       Input.DialFailed failed = ports.next(Input.DialFailed.class);
 
-      assertThat(failed.transport()).isEqualTo(Protocol.REST);
+      assertThat(failed.transport()).isEqualTo(Transport.REST);
       assertThat(failed.failure().kind()).isEqualTo(Failure.Kind.IDENTITY);
     }
   }
@@ -138,7 +138,7 @@ final class LinkUpgradeIT {
   }
 
   private static Effect.Dial upgrade(TwoPorts ports, PeerId expected) {
-    return new Effect.Dial(ports.address(), Optional.of(expected), Protocol.REST, true);
+    return new Effect.Dial(ports.address(), Optional.of(expected), Transport.REST, true);
   }
 
   private static Frame hello(PeerId from) {

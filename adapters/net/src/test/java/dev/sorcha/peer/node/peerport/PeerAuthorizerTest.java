@@ -6,8 +6,8 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Roles;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.loop.CoreInbox;
@@ -60,7 +60,7 @@ final class PeerAuthorizerTest {
       var _ = rules.refresh();
     }
     Input answered =
-        new Input.DialAnswered(new PeerAddress("127.0.0.1", 5001), Protocol.GRPC, peer.id());
+        new Input.DialAnswered(new PeerAddress("127.0.0.1", 5001), Transport.GRPC, peer.id());
 
     new PeerAuthorizer(
             rules, new LeafCalls(false), new Inbox(), PeerIds::of, InstantSource.system())

@@ -11,8 +11,8 @@ import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.carrier.FrontEnds;
 import dev.sorcha.peer.node.peerport.wiring.PeerPort;
 import io.netty.buffer.ByteBuf;
@@ -104,7 +104,7 @@ final class SharedCompressionIT {
       throws Exception {
     Wire wire = pipeline -> pipeline.addLast(new Meter());
     try (var ports = new TwoPorts(folder, CallTimeouts.DEFAULT, FrontEnds.NONE, wire, isPaced)) {
-      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Protocol.GRPC_STREAM));
+      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Transport.GRPC_STREAM));
       LinkId accepted = ports.next(Input.LinkUp.class).link();
       ports.called.send(accepted, Dialect.OURS, hello(ports.calledId));
       LinkId dialled = ports.next(Input.LinkUp.class).link();

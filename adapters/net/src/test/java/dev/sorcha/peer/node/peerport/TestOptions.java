@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.peerport;
 
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.carrier.FrontEnds;
 import dev.sorcha.peer.node.peerport.limits.PortLimits;
 import dev.sorcha.peer.node.peerport.proxy.NoProxy;
@@ -17,12 +17,12 @@ public final class TestOptions {
 
   /** Returns options that serve and compress everything, without a proxy. */
   public static PortOptions forBodies(int maxTransactionBytes) {
-    return of(maxTransactionBytes, Set.of(Protocol.values()), true, Optional.empty());
+    return of(maxTransactionBytes, Set.of(Transport.values()), true, Optional.empty());
   }
 
   /** Returns options with the longest connect timeout and a plain wire. */
   public static PortOptions of(
-      int maxTransactionBytes, Set<Protocol> served, boolean compress, Optional<WebProxy> proxy) {
+      int maxTransactionBytes, Set<Transport> served, boolean compress, Optional<WebProxy> proxy) {
     Duration timeout = Duration.ofMillis(PortLimits.CONNECT_MILLIS);
     return new PortOptions(
         maxTransactionBytes,

@@ -7,7 +7,7 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -46,22 +46,22 @@ final class TimeBoundsIT {
           new Effect.Dial(
               new PeerAddress("127.0.0.1", silent.getLocalPort()),
               Optional.empty(),
-              Protocol.GRPC_STREAM));
+              Transport.GRPC_STREAM));
       // An operator may give a bootstrap node by name.
       ports.caller.dial(
           new Effect.Dial(
               new PeerAddress("localhost", silent.getLocalPort()),
               Optional.empty(),
-              Protocol.GRPC_STREAM));
+              Transport.GRPC_STREAM));
       ports.caller.dial(
           new Effect.Dial(
               new PeerAddress("127.0.0.1", silent.getLocalPort()),
               Optional.empty(),
-              Protocol.GRPC));
+              Transport.GRPC));
       ports.caller.call(
           ports.calledId,
           new PeerAddress("127.0.0.1", silent.getLocalPort()),
-          Protocol.GRPC,
+          Transport.GRPC,
           new Request.Ping());
 
       List<Failure> failures = new ArrayList<>();
@@ -80,7 +80,9 @@ final class TimeBoundsIT {
     long begin = System.nanoTime();
     ports.caller.dial(
         new Effect.Dial(
-            new PeerAddress("no-such-host.invalid", 5001), Optional.empty(), Protocol.GRPC_STREAM));
+            new PeerAddress("no-such-host.invalid", 5001),
+            Optional.empty(),
+            Transport.GRPC_STREAM));
 
     assertThat(next().kind()).isIn(Failure.Kind.UNREACHABLE, Failure.Kind.TIMED_OUT);
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(BOUND);
@@ -92,7 +94,7 @@ final class TimeBoundsIT {
         new Effect.Dial(
             new PeerAddress("localhost", ports.called.port()),
             Optional.empty(),
-            Protocol.GRPC_STREAM));
+            Transport.GRPC_STREAM));
 
     Input first = ports.outcomes.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
     assertThat(first).isInstanceOf(Input.LinkUp.class);
@@ -102,7 +104,7 @@ final class TimeBoundsIT {
   void dialToAClosedPortFailsAtOnce() throws Exception {
     PeerAddress at = ports.address();
     ports.closeCalled();
-    ports.caller.dial(new Effect.Dial(at, Optional.empty(), Protocol.GRPC_STREAM));
+    ports.caller.dial(new Effect.Dial(at, Optional.empty(), Transport.GRPC_STREAM));
 
     assertThat(next().kind()).isEqualTo(Failure.Kind.NOT_LISTENING);
   }
@@ -110,7 +112,7 @@ final class TimeBoundsIT {
   private Failure next() throws InterruptedException {
     Input outcome = ports.outcomes.poll(BOUND.toSeconds(), TimeUnit.SECONDS);
     return switch (outcome) {
-      case Input.DialFailed(var address, var rung, var stage, var presented, var failure, _) ->
+      case Input.DialFailed(var address, var transport, var stage, var presented, var failure, _) ->
           failure;
       case Input.CallFailed(var to, var request, var failure) -> failure;
       case null, default -> throw new AssertionError("no failure within " + BOUND + ": " + outcome);

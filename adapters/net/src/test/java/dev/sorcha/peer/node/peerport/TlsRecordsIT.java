@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.peerport.carrier.FrontEnds;
 import io.netty.buffer.ByteBuf;
@@ -46,7 +46,7 @@ final class TlsRecordsIT {
             pipeline.addLast(
                 new LengthFieldBasedFrameDecoder(1 << 16, LENGTH_OFFSET, 2), new Meter());
     try (var ports = new TwoPorts(folder, CallTimeouts.DEFAULT, FrontEnds.NONE, wire, isPaced)) {
-      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Protocol.GRPC_STREAM));
+      ports.caller.dial(new Effect.Dial(ports.address(), Optional.empty(), Transport.GRPC_STREAM));
       Capabilities all = new Capabilities(true, true, 0);
       LinkId accepted = ports.next(Input.LinkUp.class).link();
       ports.called.send(

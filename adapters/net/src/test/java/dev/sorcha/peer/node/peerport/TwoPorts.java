@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.keys.NodeIdentity;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.loop.CoreInbox;
@@ -82,7 +82,7 @@ public final class TwoPorts implements AutoCloseable {
     options =
         new PortOptions(
             1 << 20,
-            Set.of(Protocol.values()),
+            Set.of(Transport.values()),
             true,
             Optional.empty(),
             frontEnds,

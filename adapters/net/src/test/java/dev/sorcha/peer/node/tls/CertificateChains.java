@@ -38,7 +38,7 @@ public final class CertificateChains implements FuzzTarget {
 
   private final X509Certificate authority;
   private final X509Certificate member;
-  private final X509Certificate stranger;
+  private final X509Certificate outsider;
   private final TrustRules closed;
   private final TrustRules open = TrustRules.open("");
 
@@ -56,7 +56,7 @@ public final class CertificateChains implements FuzzTarget {
     KeyPair own = KeyFiles.newKey();
     authority = issuer.certificate();
     member = issuer.issue(own.getPublic(), "lab-2", false, Duration.ofDays(90), NOW);
-    stranger = OwnCertificate.issue(own.getPrivate());
+    outsider = OwnCertificate.issue(own.getPrivate());
     signed.add(boxed(member.getTBSCertificate()));
     closed =
         TrustRules.of(
@@ -85,7 +85,7 @@ public final class CertificateChains implements FuzzTarget {
     chain.writeBytes(member.getEncoded());
     chain.writeBytes(authority.getEncoded());
     return List.of(
-        stranger.getEncoded(), member.getEncoded(), chain.toByteArray(), authority.getEncoded());
+        outsider.getEncoded(), member.getEncoded(), chain.toByteArray(), authority.getEncoded());
   }
 
   @Override

@@ -39,11 +39,11 @@ public final class EventLines {
               .with("address", address)
               .with("code", failure.kind())
               .reason(failure.detail());
-      case NodeEvent.RungChosen(var peer, var at, var rung, var reason, var nextTry) ->
+      case NodeEvent.TransportChosen(var peer, var at, var transport, var reason, var nextTry) ->
           info(CONNECTED, "rung-chosen")
               .peer(peer)
               .with("address", at)
-              .with("rung", rung)
+              .with("rung", transport)
               .reason(reason)
               .with("next-try", nextTry.isPresent() ? nextTry.get() : "none");
       case NodeEvent.BreakerOpened(var peer, var failures, var until) ->

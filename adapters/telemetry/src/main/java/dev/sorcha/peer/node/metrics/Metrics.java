@@ -376,7 +376,7 @@ public final class Metrics implements AutoCloseable {
         arrivals.sent(link, announce);
         return true;
       }
-      case Effect.Call(var to, var at, var rung, Request.Notify notify) -> {
+      case Effect.Call(var to, var at, var transport, Request.Notify notify) -> {
         transactions.told(1);
         return true;
       }
@@ -416,7 +416,7 @@ public final class Metrics implements AutoCloseable {
       }
       case NodeEvent.Offended offended -> Meters.count(offences, offended.offence());
       case NodeEvent.LimitReached(_, var limit, _) -> Meters.count(limits, limit);
-      case NodeEvent.RungChosen chosen -> peers.chosen(chosen);
+      case NodeEvent.TransportChosen chosen -> peers.chosen(chosen);
       case NodeEvent.RoundEnded round -> peers.roundEnded(round);
       case NodeEvent.CheckFailed check -> peers.checkFailed(check.failure());
       case NodeEvent.ReachabilityChanged changed -> address.reachability(changed.verdict());

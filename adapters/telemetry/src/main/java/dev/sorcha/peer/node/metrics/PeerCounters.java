@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import java.util.Map;
@@ -31,8 +31,8 @@ final class PeerCounters {
   private final Map<Failure.Kind, Counter> checksFailed;
   private final Map<Round, Counter> rounds;
   private final Map<Bootstrap, Counter> bootstrapAttempts;
-  private final Map<Protocol, Counter> rungs;
-  private final Map<Protocol, Counter> connectionAttempts;
+  private final Map<Transport, Counter> transports;
+  private final Map<Transport, Counter> connectionAttempts;
   private final Map<Failure.Kind, Counter> failedAttempts;
   private volatile double bootstrapSeconds;
   private long startedNanos;
@@ -51,10 +51,10 @@ final class PeerCounters {
     this.bootstrapAttempts =
         meters.counters(
             Bootstrap.class, "bootstrap.attempts", "result", "Dials of bootstrap addresses");
-    this.rungs =
-        meters.counters(Protocol.class, "rungs.chosen", "rung", "Transports chosen for peers");
+    this.transports =
+        meters.counters(Transport.class, "rungs.chosen", "rung", "Transports chosen for peers");
     this.connectionAttempts =
-        meters.counters(Protocol.class, "connection.attempts", "protocol", "Dials of peers");
+        meters.counters(Transport.class, "connection.attempts", "protocol", "Dials of peers");
     this.failedAttempts =
         meters.counters(Failure.Kind.class, "connection.attempts.failed", "reason", "Failed dials");
     Gauge.builder("bootstrap.connect.duration.seconds", this, it -> it.bootstrapSeconds)
@@ -88,8 +88,8 @@ final class PeerCounters {
   }
 
   /** A dial has started. */
-  void dialled(Protocol rung) {
-    Meters.count(connectionAttempts, rung);
+  void dialled(Transport transport) {
+    Meters.count(connectionAttempts, transport);
   }
 
   /** A link is open; it counts as a successful dial unless the peer dialled this node. */
@@ -107,8 +107,8 @@ final class PeerCounters {
   }
 
   /** A transport to a peer was chosen. */
-  void chosen(NodeEvent.RungChosen choice) {
-    Meters.count(rungs, choice.rung());
+  void chosen(NodeEvent.TransportChosen choice) {
+    Meters.count(transports, choice.transport());
   }
 
   /** A dial failed. */

@@ -143,9 +143,9 @@ public final class TxSteps {
     switch (effect) {
       case Effect.Send(var link, var dialect, var frame, _) ->
           Optional.ofNullable(links.get(link)).ifPresent(peer -> sent(peer, frame));
-      case Effect.Call(var to, var at, var rung, Request.Notify(var announcement)) ->
+      case Effect.Call(var to, var at, var transport, Request.Notify(var announcement)) ->
           steps.add(new TxStep.Told(announcement.id(), to, "by a call"));
-      case Effect.Call(var to, var at, var rung, Request.Get(var id)) ->
+      case Effect.Call(var to, var at, var transport, Request.Get(var id)) ->
           steps.add(new TxStep.Asked(id, to, "by a call"));
       case Effect.Save(var change) -> saved(change, TxStep.Saving::new);
       case Effect.Tell(_, Report.OfSubmission outcome) -> steps.add(outcome(outcome));

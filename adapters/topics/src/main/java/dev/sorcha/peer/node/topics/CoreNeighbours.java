@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.node.loop.Mailbox;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.context.Neighbours;
@@ -103,8 +103,8 @@ public final class CoreNeighbours implements Neighbours {
   }
 
   @Override
-  public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
-    if (marks.size() > StreamMark.MAX_PER_QUESTION) {
+  public CompletableFuture<List<Checked>> inquire(List<StrandMark> marks, boolean alwaysReads) {
+    if (marks.size() > StrandMark.MAX_PER_QUESTION) {
       throw new IllegalArgumentException("too many marks for one question: " + marks.size());
     }
     boolean isOnlyLog = roster.get().filter(this::hasNoOtherLog).isPresent();
@@ -119,7 +119,7 @@ public final class CoreNeighbours implements Neighbours {
   /**
    * Pairs the marks with the core's answers, in which 0 stands for none, as it does on the wire.
    */
-  static List<Checked> checked(List<StreamMark> marks, List<Long> answers, boolean alwaysReads) {
+  static List<Checked> checked(List<StrandMark> marks, List<Long> answers, boolean alwaysReads) {
     List<Checked> checked = new ArrayList<>();
     for (int i = 0; i < answers.size(); i++) {
       long passed = answers.get(i);
@@ -172,7 +172,7 @@ public final class CoreNeighbours implements Neighbours {
   public void answerWith(Topics topics) {
     var _ =
         mailbox
-            .askInternally(Input.StreamQuestionAwaited::new)
+            .askInternally(Input.StrandQuestionAwaited::new)
             .thenAccept(question -> {
               answerWith(topics);
               var _ =
@@ -180,12 +180,12 @@ public final class CoreNeighbours implements Neighbours {
                       .thenCompose(it -> answer(it, topics))
                       .exceptionally(_ -> List.of())
                       .thenAccept(passed ->
-                          mailbox.put(new Input.StreamQuestionAnswered(question.peer(), passed)));
+                          mailbox.put(new Input.StrandQuestionAnswered(question.peer(), passed)));
             });
   }
 
-  private CompletableFuture<List<Long>> answer(Report.StreamQuestion question, Topics topics) {
-    List<StreamMark> marks = question.marks();
+  private CompletableFuture<List<Long>> answer(Report.StrandQuestion question, Topics topics) {
+    List<StrandMark> marks = question.marks();
     if (topics.leaves().rightsOf(self).isPresent()) {
       CompletableFuture<Report.Waiting> outbox =
           mailbox.askInternally(replyTo -> new Input.OutboxAsked(0, 1, replyTo));

@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
@@ -37,8 +37,8 @@ import dev.sorcha.peer.node.topics.indexing.PositionLease;
 import dev.sorcha.peer.node.topics.indexing.TopicStatus;
 import dev.sorcha.peer.node.topics.leaves.LeafReaders;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.StreamKey;
-import dev.sorcha.peer.node.topics.ordering.WaitingStream;
+import dev.sorcha.peer.node.topics.order.StrandKey;
+import dev.sorcha.peer.node.topics.ordering.WaitingStrand;
 import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
 import dev.sorcha.peer.node.topics.publishing.PublishResult;
 import dev.sorcha.peer.node.topics.publishing.Publisher;
@@ -69,7 +69,7 @@ public final class Topics implements AutoCloseable {
   private final EnvelopeCheck check;
   private final Indexer indexer;
   private final Publisher publisher;
-  private final int maxStreams;
+  private final int maxStrands;
   private final MessageCounter counter = new MessageCounter();
   private final LeafReaders leaves = new LeafReaders();
   private final Turns indexing = new Turns();
@@ -84,7 +84,7 @@ public final class Topics implements AutoCloseable {
   Topics(TopicContext context, EnvelopeOutbox outbox, IndexLimits limits) {
     IndexFile file = new IndexFile(context.dataDir());
     this.context = context;
-    this.maxStreams = limits.maxStreams();
+    this.maxStrands = limits.maxStrands();
     this.index = new TopicIndex(file, context.store(), context::resolve, indexing::wake);
     this.scanner = new EnvelopeScanner(context.store());
     this.check = new EnvelopeCheck(context);
@@ -146,14 +146,14 @@ public final class Topics implements AutoCloseable {
    * Tells a neighbour, for each mark, a number up to which this node has delivered or given up that
    * epoch. Does not block.
    */
-  public CompletableFuture<List<Long>> passed(List<StreamMark> marks) {
+  public CompletableFuture<List<Long>> passed(List<StrandMark> marks) {
     return indexer.request(run -> {
       PeerId own = context.ownId();
       boolean knowsOwn =
           marks.stream().anyMatch(mark -> mark.origin().equals(own))
               && context.neighbours().now().isUpToDate();
       List<Long> answers = new ArrayList<>();
-      for (StreamMark mark : marks) {
+      for (StrandMark mark : marks) {
         answers.add(run.order.passed(mark, knowsOwn && mark.origin().equals(own)));
       }
       return answers;
@@ -161,15 +161,15 @@ public final class Topics implements AutoCloseable {
   }
 
   /**
-   * The same for a leaf, whose log nobody reads: it answers only for its own streams, and only up
+   * The same for a leaf, whose log nobody reads: it answers only for its own strands, and only up
    * to their first envelope that may still be in its outbox.
    *
    * @param firstPending the sequence of the oldest entry of the outbox
    */
-  CompletableFuture<List<Long>> sent(List<StreamMark> marks, long firstPending) {
+  CompletableFuture<List<Long>> sent(List<StrandMark> marks, long firstPending) {
     return indexer.request(run -> {
       List<Long> answers = new ArrayList<>();
-      for (StreamMark mark : marks) {
+      for (StrandMark mark : marks) {
         if (mark.origin().equals(context.ownId()) && run.hasCaughtUp() && scanner.isAtEnd()) {
           long limit =
               run.leafRows
@@ -238,7 +238,7 @@ public final class Topics implements AutoCloseable {
   }
 
   /**
-   * Compares this node's own stream in a topic with those of some members. One call may be open at
+   * Compares this node's own strand in a topic with those of some members. One call may be open at
    * a time. It does not block, and never fails.
    *
    * @param obsoleteBefore messages that were signed before this time do not matter
@@ -246,7 +246,7 @@ public final class Topics implements AutoCloseable {
    */
   public CompletableFuture<Map<PeerId, Boolean>> compareOwn(
       String topic, List<PeerId> members, long obsoleteBefore) {
-    StreamKey own = new StreamKey(context.ownId(), topic, true);
+    StrandKey own = new StrandKey(context.ownId(), topic, true);
     return context
         .neighbours()
         .witnesses(topic, members)
@@ -287,13 +287,13 @@ public final class Topics implements AutoCloseable {
         });
   }
 
-  /** Lists the selected streams that wait for messages, the longest without progress first. */
-  public CompletableFuture<List<WaitingStream>> waiting(MessageSelection selection, int max) {
+  /** Lists the selected strands that wait for messages, the longest without progress first. */
+  public CompletableFuture<List<WaitingStrand>> waiting(MessageSelection selection, int max) {
     return indexer.request(run -> run.judge.longest(selection, max));
   }
 
   /**
-   * Stops waiting for what the selected streams lack by now. Returns the messages that it frees.
+   * Stops waiting for what the selected strands lack by now. Returns the messages that it frees.
    */
   public CompletableFuture<Long> release(MessageSelection selection, Optional<PeerId> origin) {
     return indexer.request(run -> run.judge.release(selection, origin));
@@ -444,9 +444,9 @@ public final class Topics implements AutoCloseable {
         status.problem(),
         status.isRebuilding(),
         status.damage(),
-        status.stalled().stream().findFirst().map(WaitingStream::asStall),
-        status.waitingStreams(),
-        (double) status.streams() / maxStreams,
+        status.stalled().stream().findFirst().map(WaitingStrand::asStall),
+        status.waitingStrands(),
+        (double) status.strands() / maxStrands,
         (double) publisher.windowSize() / RetryWindow.MAX_KEYS,
         indexer.origins(),
         leaves.unrecovered().reported());
@@ -460,7 +460,7 @@ public final class Topics implements AutoCloseable {
     return List.of(
         new Resource(
             "topic_waiting_envelopes", () -> status().waiting(), context.store().maxRecords()),
-        new Resource("topic_streams", () -> status().streams(), maxStreams),
+        new Resource("topic_streams", () -> status().strands(), maxStrands),
         new Resource("topic_request_ids", publisher::windowSize, RetryWindow.MAX_KEYS),
         new Resource("topic_publish_bytes", publisher::waitingBytes, Publisher.MAX_WAITING_BYTES));
   }

@@ -5,7 +5,7 @@ import static dev.sorcha.peer.node.topics.IndexedNode.MILL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.health.TopicFacts;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
@@ -65,7 +65,7 @@ final class HoleJudgeTest {
     node.arrive("1:6 1:3 1:4");
     node.pass(5);
     assertThat(node.delivered()).containsExactly(GIVEN_UP, "1:4");
-    var mark = new StreamMark(MILL.id(), "stock", 1, 0, node.born, 6);
+    var mark = new StrandMark(MILL.id(), "stock", 1, 0, node.born, 6);
     assertThat(node.resultOf(node.topics.passed(List.of(mark)))).containsExactly(4L);
   }
 
@@ -166,7 +166,7 @@ final class HoleJudgeTest {
   }
 
   @Test
-  void beginningOfAStreamIsAwaitedFromAnArchive() throws Exception {
+  void beginningOfAStrandIsAwaitedFromAnArchive() throws Exception {
     node.hubHasPassed = Long.MAX_VALUE;
     node.around = new Neighbourhood(true, true, true, true, Set.of(HUB), Set.of(), Set.of());
     node.arrive(MILL, new EnvelopeHeader("old", 5, 2, 0, 0, node.born - 1, node.born - 2));
@@ -196,7 +196,7 @@ final class HoleJudgeTest {
   }
 
   @Test
-  void withoutRoomTheHeaviestStreamGivesUpItsFirstHoleBeforePruning() throws Exception {
+  void withoutRoomTheHeaviestStrandGivesUpItsFirstHoleBeforePruning() throws Exception {
     node.retain(40);
     node.store("orders", "1:2");
     node.arrive("1:90");

@@ -38,7 +38,7 @@ final class IndexInvariantTest {
       case HOLDS_COVER_THEIR_ENVELOPES -> "UPDATE entries SET needs_from = sequence + 1";
       case MILESTONES_COVER_EARLIER_ROWS -> "INSERT INTO milestones VALUES (1, 2, 1, 0, NULL)";
       case SUMMARIES_ADD_UP_THE_ENTRIES -> "UPDATE summaries SET messages = 3";
-      case ORIGINS_COUNT_THEIR_STREAMS -> "UPDATE origins SET streams = 2";
+      case ORIGINS_COUNT_THEIR_STRANDS -> "UPDATE origins SET streams = 2";
       case WAITS_MATCH_THE_WAITING_ENVELOPES -> "UPDATE waiting SET wait = wait + 1";
       case COPIES_ARE_WAITING_OR_DELIVERED -> "INSERT INTO copies VALUES (99, NULL, x'', x'')";
       case COUNTERS_IN_MEMORY_MATCH_THE_TABLES -> "DELETE FROM waiting";

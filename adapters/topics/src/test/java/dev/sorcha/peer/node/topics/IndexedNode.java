@@ -9,7 +9,7 @@ import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.RetentionLimits;
@@ -164,7 +164,7 @@ final class IndexedNode implements AutoCloseable, Neighbours {
   public void reportIndexing(boolean canIndex) {}
 
   @Override
-  public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
+  public CompletableFuture<List<Checked>> inquire(List<StrandMark> marks, boolean alwaysReads) {
     askedMarks += marks.size();
     return CompletableFuture.completedFuture(
         around.hasLink()

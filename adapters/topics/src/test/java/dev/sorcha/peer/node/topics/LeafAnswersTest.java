@@ -11,7 +11,7 @@ import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
@@ -46,7 +46,7 @@ final class LeafAnswersTest {
   private static final PeerId SHOP = IndexedNode.NEW_KEY.id();
   private static final EnvelopeSigner STRANGER =
       new EnvelopeSigner(TestKeys.pair("stranger"), new KnownSignatures());
-  private static final int MAX_STREAMS = 8;
+  private static final int MAX_STRANDS = 8;
 
   @AutoClose private final IndexedNode node;
   private final List<PeerId> woken = new ArrayList<>();
@@ -55,7 +55,7 @@ final class LeafAnswersTest {
 
   LeafAnswersTest(@TempDir Path folder) throws StoreException {
     node =
-        new IndexedNode(folder, new IndexLimits(MAX_STREAMS, IndexLimits.DEFAULT.maxCopiedBytes()));
+        new IndexedNode(folder, new IndexLimits(MAX_STRANDS, IndexLimits.DEFAULT.maxCopiedBytes()));
     node.members.put(SHOP, new Origin(SHOP, "shop", Origin.Standing.MEMBER, true));
     node.topics.leaves().connect(_ -> rights, woken::add);
   }
@@ -224,7 +224,7 @@ final class LeafAnswersTest {
   }
 
   @Test
-  void pageNamesTheLastPrunedEnvelopeOfEachStreamInItsTopics() throws Exception {
+  void pageNamesTheLastPrunedEnvelopeOfEachStrandInItsTopics() throws Exception {
     node.store("stock", "1:1 1:2");
     node.store(IndexedNode.SELF, node.header("stock", 1, 1, 0, 0));
     node.store("sales", "1:1");
@@ -244,7 +244,7 @@ final class LeafAnswersTest {
   }
 
   @Test
-  void pageNamesTheEndOfAnAbandonedBranchButNotOfEachEpoch() throws Exception {
+  void pageNamesTheEndOfAnAbandonedTimelineButNotOfEachEpoch() throws Exception {
     node.arrive("1:1 1:2 1:3 2:1 2:2");
     node.restart();
     node.topics.leaves().connect(_ -> rights, woken::add);
@@ -255,7 +255,7 @@ final class LeafAnswersTest {
   }
 
   @Test
-  void oldestOfManyPrunedBranchesAreOnePossibleLoss() {
+  void oldestOfManyPrunedTimelinesAreOnePossibleLoss() {
     node.arrive("1:1 1:2 2:1");
     for (int number = 3; number < 20; number++) {
       node.store("stock", "1:" + number);
@@ -273,7 +273,7 @@ final class LeafAnswersTest {
       throws Exception {
     node.arrive(isMember ? IndexedNode.MILL : STRANGER, node.header("stock", 1, 1, 0, 0));
     node.pruneThrough(1);
-    for (int i = 0; i < MAX_STREAMS; i++) {
+    for (int i = 0; i < MAX_STRANDS; i++) {
       node.store("other" + i, "1:1");
     }
     node.work();
@@ -371,15 +371,15 @@ final class LeafAnswersTest {
   }
 
   @Test
-  void leafVouchesForItsStreamOnlyUpToItsOutbox() {
+  void leafVouchesForItsStrandOnlyUpToItsOutbox() {
     for (int number = 1; number <= 3; number++) {
       node.arrive(IndexedNode.SELF, node.header("sales", 1, number, 0, 0));
     }
     node.arrive("1:1");
-    List<StreamMark> marks =
+    List<StrandMark> marks =
         List.of(
-            new StreamMark(IndexedNode.SELF.id(), "sales", 1, 0, 0, 3),
-            new StreamMark(IndexedNode.MILL.id(), "stock", 1, 0, 0, 1));
+            new StrandMark(IndexedNode.SELF.id(), "sales", 1, 0, 0, 3),
+            new StrandMark(IndexedNode.MILL.id(), "stock", 1, 0, 0, 1));
 
     assertThat(node.resultOf(node.topics.sent(marks, 2))).containsExactly(2L, 0L);
     assertThat(node.resultOf(node.topics.sent(marks, 3))).containsExactly(3L, 0L);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.ProgressHandler;
 
-/** More streams and waiting envelopes than memory holds. */
+/** More strands and waiting envelopes than memory holds. */
 final class ManyTopicsTest {
   private static final int MAX_IDLE_STEPS = 1_000;
 
@@ -38,7 +38,7 @@ final class ManyTopicsTest {
 
   @Test
   @Tag("system")
-  void streamThatHasLeftTheCacheContinuesAtOnce() throws Exception {
+  void strandThatHasLeftTheCacheContinuesAtOnce() throws Exception {
     node.arrive("1:1 1:2");
     storeInEach(16_500, "1:1");
     node.arrive("1:3");

@@ -5,7 +5,7 @@ import static dev.sorcha.peer.node.topics.IndexedNode.NEW_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.LeafRights;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.Neighbourhood;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The order within a stream: epochs, forks, keys and wrong clocks. */
+/** The order within a strand: epochs, forks, keys and wrong clocks. */
 final class MessageOrderTest {
   private static final long YEAR = Duration.ofDays(365).toMillis();
 
@@ -45,8 +45,8 @@ final class MessageOrderTest {
     node.work();
   }
 
-  /** An envelope of a branch that follows the first message. */
-  private EnvelopeHeader branch(long epoch, long number, long time) {
+  /** An envelope of a timeline that follows the first message. */
+  private EnvelopeHeader timeline(long epoch, long number, long time) {
     return new EnvelopeHeader("stock", epoch, number, 1, 1, time, node.born + 1_001);
   }
 
@@ -127,7 +127,7 @@ final class MessageOrderTest {
   }
 
   @Test
-  void onlyTheFirstHoleOfAStreamPredatesTheNode() throws Exception {
+  void onlyTheFirstHoleOfAStrandPredatesTheNode() throws Exception {
     node.arrive(MILL, new EnvelopeHeader("stock", 1, 500, 0, 0, node.born - 8, node.born - 9));
     node.arrive(MILL, new EnvelopeHeader("stock", 1, 502, 0, 0, node.born - 6, node.born - 7));
     node.pass(2);
@@ -161,7 +161,7 @@ final class MessageOrderTest {
   }
 
   @Test
-  void olderBranchOfAForkIsLate() throws Exception {
+  void olderTimelineOfAForkIsLate() throws Exception {
     node.arrive("1:1");
     node.arrive(MILL, node.header("stock", 3, 1, 1, 1));
     node.arrive(MILL, node.header("stock", 2, 1, 1, 1));
@@ -171,21 +171,21 @@ final class MessageOrderTest {
   }
 
   @Test
-  void branchFromAClockThatWasAheadDoesNotSilenceTheLiveOrigin() throws Exception {
+  void timelineFromAClockThatWasAheadDoesNotSilenceTheLiveOrigin() throws Exception {
     node.arrive("1:1");
-    node.arrive(MILL, branch(3, 1, node.born + 3_000));
-    node.arrive(MILL, branch(2, 1, node.born + YEAR));
-    node.arrive(MILL, branch(3, 2, System.currentTimeMillis() + 10_000));
-    node.arrive(MILL, branch(2, 2, node.born + YEAR + 1));
+    node.arrive(MILL, timeline(3, 1, node.born + 3_000));
+    node.arrive(MILL, timeline(2, 1, node.born + YEAR));
+    node.arrive(MILL, timeline(3, 2, System.currentTimeMillis() + 10_000));
+    node.arrive(MILL, timeline(2, 2, node.born + YEAR + 1));
     assertThat(node.delivered()).containsExactly("1:1", "3:1", "2:1", "3:2", "2:2 late");
   }
 
   @Test
   void originWithASlowClockIsNextAgainOnceItIsCorrected() throws Exception {
     node.arrive("1:1");
-    node.arrive(MILL, branch(2, 1, node.born + 2_000));
-    node.arrive(MILL, branch(3, 1, node.born - YEAR));
-    node.arrive(MILL, branch(3, 2, System.currentTimeMillis() + 10_000));
+    node.arrive(MILL, timeline(2, 1, node.born + 2_000));
+    node.arrive(MILL, timeline(3, 1, node.born - YEAR));
+    node.arrive(MILL, timeline(3, 2, System.currentTimeMillis() + 10_000));
     assertThat(node.delivered()).containsExactly("1:1", "2:1", "3:1 late", "3:2");
   }
 
@@ -194,7 +194,7 @@ final class MessageOrderTest {
     long past = node.born - YEAR;
     node.arrive("1:1");
     node.arrive(MILL, new EnvelopeHeader("stock", 3, 1, 2, 1, past + 1, past));
-    node.arrive(MILL, branch(2, 1, past));
+    node.arrive(MILL, timeline(2, 1, past));
     assertThat(node.delivered()).containsExactly("1:1", "2:1", "3:1");
   }
 
@@ -233,8 +233,8 @@ final class MessageOrderTest {
   @Test
   void epochFromAfterASetbackOfTheClockIsNotReportedAsPassed() throws Exception {
     node.arrive("1:1");
-    var before = new StreamMark(MILL.id(), "stock", 7, 0, node.born - YEAR, 1);
-    var after = new StreamMark(MILL.id(), "stock", 8, 1, node.born - YEAR, 1);
+    var before = new StrandMark(MILL.id(), "stock", 7, 0, node.born - YEAR, 1);
+    var after = new StrandMark(MILL.id(), "stock", 8, 1, node.born - YEAR, 1);
     assertThat(node.resultOf(node.topics.passed(List.of(before, after))))
         .containsExactly(Long.MAX_VALUE, 0L);
   }
@@ -244,7 +244,7 @@ final class MessageOrderTest {
     admitNewKey();
     node.arrive("1:1");
     // It takes the successor's epoch and number first, and later claims to follow them.
-    node.arrive(MILL, branch(2, 1, node.born + YEAR));
+    node.arrive(MILL, timeline(2, 1, node.born + YEAR));
     node.arrive(NEW_KEY, node.header("stock", 2, 1, 1, 1));
     node.restart();
     node.arrive(MILL, node.header("stock", 9, 1, 2, 1));

@@ -117,7 +117,7 @@ final class OriginFilterTest {
   }
 
   @Test
-  void lossInAForgottenStreamCountsForEveryReaderOfItsTopic() throws Exception {
+  void lossInAForgottenStrandCountsForEveryReaderOfItsTopic() throws Exception {
     arrive(IndexedNode.SELF, 1, 1);
     arrive(IndexedNode.MILL, 1, 1);
     node.pruneThrough(2);

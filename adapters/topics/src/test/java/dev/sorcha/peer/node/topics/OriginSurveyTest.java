@@ -24,7 +24,7 @@ final class OriginSurveyTest {
   }
 
   @Test
-  void leafThatFillsRetentionAndTheTableOfStreamsIsNamed() {
+  void leafThatFillsRetentionAndTheTableOfStrandsIsNamed() {
     node.members.computeIfPresent(
         MILL.id(), (_, it) -> it.asLeaf(Optional.of(LeafRights.parse("", "*"))));
     node.retain(10);
@@ -32,7 +32,7 @@ final class OriginSurveyTest {
     List.of("a", "b", "c").forEach(topic -> node.store(topic, "1:1"));
 
     assertThat(survey().retention()).contains(new OriginFacts.Share("mill", true, 0.3));
-    assertThat(survey().streams()).contains(new OriginFacts.Share("mill", true, 0.6));
+    assertThat(survey().strands()).contains(new OriginFacts.Share("mill", true, 0.6));
   }
 
   private OriginFacts survey() {

@@ -32,13 +32,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pruning, many topics, saving and damage. */
 final class TopicIndexTest {
-  private static final int MAX_STREAMS = 200;
+  private static final int MAX_STRANDS = 200;
   private static final MessageSelection STOCK = MessageSelection.parse("stock");
 
   @AutoClose private final IndexedNode node;
 
   TopicIndexTest(@TempDir Path folder) throws StoreException {
-    node = new IndexedNode(folder, new IndexLimits(MAX_STREAMS, EnvelopeCopies.MAX_BYTES));
+    node = new IndexedNode(folder, new IndexLimits(MAX_STRANDS, EnvelopeCopies.MAX_BYTES));
     node.hubHasPassed = Long.MAX_VALUE;
   }
 
@@ -119,12 +119,12 @@ final class TopicIndexTest {
   void topicsBeyondTheLimitDisturbNeitherOtherOriginsNorTheirSubscribers() throws Exception {
     node.arrive("1:1");
     node.store.subscribers().open(ShareOwner.EMBEDDED, "alarms", 1, 0, STOCK.text()).join();
-    publishOrders(MAX_STREAMS + 20);
+    publishOrders(MAX_STRANDS + 20);
     node.pruneThrough(node.store.lastSequence());
     node.pass(1);
     assertThat(node.store.subscribers().all()).noneMatch(Subscriber::suspended);
-    assertThat(node.topics.status().streams()).isEqualTo(MAX_STREAMS);
-    assertThat(node.topics.facts().streamShare()).isEqualTo(1);
+    assertThat(node.topics.status().strands()).isEqualTo(MAX_STRANDS);
+    assertThat(node.topics.facts().strandShare()).isEqualTo(1);
 
     node.arrive("1:2");
     assertThat(node.delivered()).containsExactly("pruned", "1:2");
@@ -214,7 +214,7 @@ final class TopicIndexTest {
   }
 
   @Test
-  void rebuiltStreamStartsAtItsOldestStoredEnvelopeWithoutALink() throws Exception {
+  void rebuiltStrandStartsAtItsOldestStoredEnvelopeWithoutALink() throws Exception {
     node.arrive("1:1 1:4 1:3 1:2");
     node.pruneThrough(1);
     node.around = IndexedNode.OFFLINE;

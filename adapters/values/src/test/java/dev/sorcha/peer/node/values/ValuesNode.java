@@ -7,7 +7,7 @@ import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreConfig;
@@ -322,7 +322,7 @@ final class ValuesNode implements AutoCloseable, Neighbours {
   public void reportIndexing(boolean canIndex) {}
 
   @Override
-  public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
+  public CompletableFuture<List<Checked>> inquire(List<StrandMark> marks, boolean alwaysReads) {
     return CompletableFuture.completedFuture(List.of());
   }
 

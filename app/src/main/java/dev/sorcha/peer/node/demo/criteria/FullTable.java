@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.StoredPeer.Standing;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
@@ -118,7 +118,7 @@ final class FullTable {
             new PeerId(HexFormat.of().formatHex(id)),
             host,
             1,
-            List.of(Protocol.values()),
+            List.of(Transport.values()),
             new Capabilities(true, true, 1 << 20)),
         number % 2 == 0 ? Standing.TRIED : Standing.NEW,
         false,

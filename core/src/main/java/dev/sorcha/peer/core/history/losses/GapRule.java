@@ -29,7 +29,7 @@ public final class GapRule {
    *
    * @param cursors gives this node's cursors in a log, its own or vouched for
    * @param joinPosition the last position that predates this node; 0 if none is known to
-   * @param presumedUntil the end of the time in which no cursor was kept, as among strangers or
+   * @param presumedUntil the end of the time in which no cursor was kept, as among outsiders or
    *     before an upgrade; otherwise none
    */
   public static Verdict judge(

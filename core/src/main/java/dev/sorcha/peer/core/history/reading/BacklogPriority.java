@@ -59,7 +59,7 @@ public final class BacklogPriority {
   }
 
   /**
-   * A stranger must not cut this node off from other neighbours by inventing an endless backlog.
+   * An outsider must not cut this node off from other neighbours by inventing an endless backlog.
    */
   private boolean mayBeAwaited(PeerId log, Instant now) {
     LogSource source = sources.get(log);

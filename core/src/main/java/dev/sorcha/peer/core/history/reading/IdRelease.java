@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class IdRelease {
 
   /**
-   * Limit for the displaced IDs among strangers, as a multiple of the log's capacity. A stranger
+   * Limit for the displaced IDs among outsiders, as a multiple of the log's capacity. An outsider
    * can invent losses and backlogs whose reads never end, and must not fill the disk with them.
    */
   private static final int MAX_CAPACITIES = 4;

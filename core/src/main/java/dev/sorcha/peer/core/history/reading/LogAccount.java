@@ -250,7 +250,7 @@ final class LogAccount {
     OptionalInstant untracked = hadCursor ? OptionalInstant.NONE : cursors.untrackedUntil(log);
     return switch (source.relation()) {
       case MEMBER -> untracked;
-      case STRANGER ->
+      case OUTSIDER ->
           hadCursor || config.wantsFullHistory() ? untracked : state.times().completeUntil();
       case TRANSIENT -> state.times().completeUntil();
     };

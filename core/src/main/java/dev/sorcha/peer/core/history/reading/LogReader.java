@@ -197,7 +197,7 @@ public final class LogReader implements NeighbourLogs {
     if (local.isMember(peer)) {
       return Relation.MEMBER;
     }
-    return local.isLargeNetwork(now) ? Relation.TRANSIENT : Relation.STRANGER;
+    return local.isLargeNetwork(now) ? Relation.TRANSIENT : Relation.OUTSIDER;
   }
 
   private boolean isTransient(PeerId peer, Instant now) {

@@ -33,7 +33,7 @@ final class LogSource {
     /** Members pass their cursors on, so each has one in every log. */
     MEMBER,
     /** A peer in a small open network, whose own cursors vouch for the other logs. */
-    STRANGER,
+    OUTSIDER,
     /** A peer in a large open network, where too many come and go to exchange cursors. */
     TRANSIENT
   }
@@ -65,7 +65,7 @@ final class LogSource {
   /** While it is pending, a read is due or in progress. */
   private final FullRead fullRead = new FullRead();
 
-  private Relation relation = Relation.STRANGER;
+  private Relation relation = Relation.OUTSIDER;
   private Phase phase = new Unlinked();
 
   /** See {@link LogQuery#agreedRound}. It is 0 unless a read is due or in progress. */

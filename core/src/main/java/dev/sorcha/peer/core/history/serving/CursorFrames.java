@@ -17,7 +17,7 @@ import java.util.List;
 public record CursorFrames(HistoryState state) {
 
   /**
-   * Returns the saved cursors for a reader. A stranger gets only the newest ones. Those come last.
+   * Returns the saved cursors for a reader. An outsider gets only the newest ones. Those come last.
    *
    * @param areAdoptable false if this node's log leaves out transactions that the reader may want
    */

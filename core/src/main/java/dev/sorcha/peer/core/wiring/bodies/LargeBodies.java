@@ -22,7 +22,7 @@ import dev.sorcha.peer.core.history.serving.LogServer;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.transfer.ChunkServer;
@@ -68,7 +68,8 @@ public final class LargeBodies {
     this.directory = directory;
     this.links = links;
     this.transfers =
-        new Transfers(config.transfer(), config.gossip().maxTransactionBytes(), this::wayTo, line);
+        new Transfers(
+            config.transfer(), config.gossip().maxTransactionBytes(), this::choiceFor, line);
     this.server = new ChunkServer(config.transfer());
   }
 
@@ -76,20 +77,20 @@ public final class LargeBodies {
    * How to fetch a large body from a peer. Only peers that understand our frames send a manifest
    * with the hashes of all chunks.
    */
-  private ChunkTransports.Way wayTo(PeerId peer) {
+  private ChunkTransports.Choice choiceFor(PeerId peer) {
     return switch (links.route(peer)) {
       case Router.Route.Stream(var link, var dialect) ->
           dialect == Dialect.OURS
-              ? new ChunkTransports.Way.Link()
+              ? new ChunkTransports.Choice.Link()
               : directory
                   .addressOf(peer)
-                  .<ChunkTransports.Way>map(ChunkTransports.Way.Stream::new)
-                  .orElseGet(ChunkTransports.Way.None::new);
+                  .<ChunkTransports.Choice>map(ChunkTransports.Choice.Stream::new)
+                  .orElseGet(ChunkTransports.Choice.None::new);
       case Router.Route.Unary(var at, var transport) ->
-          transport == Protocol.REST
-              ? new ChunkTransports.Way.Ranges(at)
-              : new ChunkTransports.Way.Stream(at);
-      case Router.Route.None none -> new ChunkTransports.Way.None();
+          transport == Transport.REST
+              ? new ChunkTransports.Choice.Ranges(at)
+              : new ChunkTransports.Choice.Stream(at);
+      case Router.Route.None none -> new ChunkTransports.Choice.None();
     };
   }
 

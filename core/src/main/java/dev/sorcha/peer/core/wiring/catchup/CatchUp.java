@@ -31,7 +31,7 @@ import dev.sorcha.peer.core.summary.Summaries;
 import dev.sorcha.peer.core.topics.Inquiries;
 import dev.sorcha.peer.core.topics.LeafBodies;
 import dev.sorcha.peer.core.topics.LeafPages;
-import dev.sorcha.peer.core.topics.StreamQuestions;
+import dev.sorcha.peer.core.topics.StrandQuestions;
 import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import dev.sorcha.peer.core.wiring.dialling.Dialling;
 import dev.sorcha.peer.core.wiring.dialling.KnownPeers;
@@ -68,7 +68,7 @@ public final class CatchUp {
   private final LeafRecovery recovery;
   private final Inquiries inquiries;
   private final Witnessing witnessing;
-  private final StreamQuestions questions;
+  private final StrandQuestions questions;
   private final PriorityHints hints;
   private final HoldRelease holds;
 
@@ -142,7 +142,7 @@ public final class CatchUp {
     this.inquiries = recovery.inquiries();
     this.witnessing =
         new Witnessing(config.self().id(), links, members, reader, recovery.comparisons());
-    this.questions = new StreamQuestions(members::isPresent, members::mayReceive);
+    this.questions = new StrandQuestions(members::isPresent, members::mayReceive);
     this.hints =
         new PriorityHints(config, members, gossip, outbox, reader, state, served.isRecent(), line);
     this.holds = new HoldRelease(config, state, members, streams, summaries);
@@ -270,8 +270,8 @@ public final class CatchUp {
       }
       case Frame.History.Unavailable unavailable -> reader.onUnavailable(from, unavailable);
       case Frame.History.Cursors shared -> reader.onCursors(from, shared, now);
-      case Frame.History.AskStreams ask -> questions.onAsk(from, ask, now, out);
-      case Frame.History.StreamsPassed answer -> inquiries.onAnswer(from, answer);
+      case Frame.History.AskStrands ask -> questions.onAsk(from, ask, now, out);
+      case Frame.History.StrandsPassed answer -> inquiries.onAnswer(from, answer);
       case Frame.History.Compare question -> recovery.onQuestion(from, question, out);
       case Frame.History.Compared answer -> recovery.comparisons().onAnswer(from, answer, now, out);
       case Frame.History.AskWitnesses ask -> witnessing.onAsk(from, ask, now, out);
@@ -311,7 +311,7 @@ public final class CatchUp {
       }
       case Input.HintsListed listed -> hints.server().onListed(listed, out);
       case Input.PriorityIndexed(var topics) -> hints.server().onIndexed(topics);
-      case Input.StreamsCompared compared -> recovery.onCompared(compared, now, out);
+      case Input.StrandsCompared compared -> recovery.onCompared(compared, now, out);
       case Input.WitnessesAsked asked -> {
         startTicking(out);
         witnessing.onAsked(asked, now, out);
@@ -321,8 +321,8 @@ public final class CatchUp {
         inquiries.answering().forEach(hub -> out.send(hub, new Frame.History.SlowLeaf(leaf, rate)));
       }
       case Input.EndsFound found -> witnessing.server.onFound(found, out);
-      case Input.StreamQuestionAwaited(var replyTo) -> questions.onAwaited(replyTo, out);
-      case Input.StreamQuestionAnswered(var peer, var passed) ->
+      case Input.StrandQuestionAwaited(var replyTo) -> questions.onAwaited(replyTo, out);
+      case Input.StrandQuestionAnswered(var peer, var passed) ->
           questions.onAnswered(peer, passed, out);
       case Input.CatchUpSaved(var memory) -> {
         state.onSaved(memory);
@@ -409,8 +409,8 @@ public final class CatchUp {
 
   /**
    * Small bodies count only if a full member is slow to send them: a busy node always has some on
-   * their way, and a stranger or a leaf could announce them for ever. Holes in a linked leaf's own
-   * streams have no timeout.
+   * their way, and an outsider or a leaf could announce them for ever. Holes in a linked leaf's own
+   * strands have no timeout.
    */
   private boolean isFetching(Instant now) {
     Instant before = now.minus(TICK);

@@ -17,7 +17,7 @@ import dev.sorcha.peer.core.members.Members;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PriorityTopics;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.topics.HubQuestions;
 import dev.sorcha.peer.core.topics.Inquiries;
@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Connects the comparison of a leaf's streams to gossip, which fetches what the leaf offers, and to
+ * Connects the comparison of a leaf's strands to gossip, which fetches what the leaf offers, and to
  * the inquiries among members.
  */
 public final class LeafRecovery implements LeafComparisons.Hub {
@@ -93,16 +93,16 @@ public final class LeafRecovery implements LeafComparisons.Hub {
     }
   }
 
-  /** No answer settles a hole in a linked leaf's stream until the leaf has offered what it has. */
+  /** No answer settles a hole in a linked leaf's strand until the leaf has offered what it has. */
   void onInquiryAsked(
       Input.InquiryAsked asked, BooleanSupplier awaitsBody, Instant now, Effects out) {
-    for (StreamMark mark : asked.marks()) {
+    for (StrandMark mark : asked.marks()) {
       linkedLeafOf(mark.origin()).ifPresent(leaf -> comparisons.onHole(leaf, mark));
     }
     inquiries.onAsked(asked, mark -> mayComeFromLeaf(mark) || awaitsBody.getAsBoolean(), now, out);
   }
 
-  private boolean mayComeFromLeaf(StreamMark mark) {
+  private boolean mayComeFromLeaf(StrandMark mark) {
     return linkedLeafOf(mark.origin()).filter(it -> comparisons.maySupply(it, mark)).isPresent();
   }
 
@@ -112,7 +112,7 @@ public final class LeafRecovery implements LeafComparisons.Hub {
     }
   }
 
-  void onCompared(Input.StreamsCompared compared, Instant now, Effects out) {
+  void onCompared(Input.StrandsCompared compared, Instant now, Effects out) {
     if (config.membership().isLeaf()) {
       questions.onResult(compared.peer(), compared.result(), out);
     } else {

@@ -191,7 +191,7 @@ final class LogReading implements LogReader.Local {
 
   @Override
   public void expect(PeerId from, long bytes, Instant now) {
-    // Any other log counts against the limit, or a stranger could fill the disk through it.
+    // Any other log counts against the limit, or an outsider could fill the disk through it.
     if (config.history().wantsFullHistory() && directory.isArchive(from)) {
       budgets.expect(from, bytes, now);
     }

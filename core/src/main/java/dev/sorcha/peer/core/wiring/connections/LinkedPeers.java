@@ -24,7 +24,7 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.peers.PeerDirectory;
 import dev.sorcha.peer.core.wiring.dialling.Dialling;
 import dev.sorcha.peer.core.wiring.dialling.OwnAddressing;
@@ -236,7 +236,7 @@ public final class LinkedPeers {
     if (dialled.isPresent() && peer.isPresent()) {
       Capabilities untold = new Capabilities(true, true, 0);
       PeerInfo silent =
-          new PeerInfo(peer.get(), "", 0, List.of(Protocol.GRPC_STREAM, Protocol.GRPC), untold);
+          new PeerInfo(peer.get(), "", 0, List.of(Transport.GRPC_STREAM, Transport.GRPC), untold);
       directory.onClaim(
           directory.claimOf(peer.get()).orElse(silent),
           links.streams().hostOf(link),

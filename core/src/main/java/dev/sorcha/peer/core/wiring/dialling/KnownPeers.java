@@ -187,7 +187,7 @@ public final class KnownPeers implements PeerSnapshot {
   }
 
   /**
-   * Whether a peer has no stream, and so learns only what it is told. A stranger that may be a
+   * Whether a peer has no stream, and so learns only what it is told. An outsider that may be a
    * legacy peer does not count, because it would take what it has forgotten for new.
    */
   public boolean dependsOnAnnouncements(PeerId peer) {

@@ -71,7 +71,7 @@ public final class OwnAddressing {
   public PeerInfo toldTo(String host) {
     PeerInfo self = own.toldTo(host);
     return isOutboundOnly
-        ? new PeerInfo(self.id(), "", 0, self.protocols(), self.capabilities())
+        ? new PeerInfo(self.id(), "", 0, self.transports(), self.capabilities())
         : self;
   }
 

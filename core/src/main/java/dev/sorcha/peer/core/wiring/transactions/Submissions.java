@@ -171,9 +171,9 @@ public final class Submissions {
   }
 
   /** A subscriber may have rejected an entry while it was on disk. It is spread regardless. */
-  public void onBacklogAnswered(Input.BacklogAnswered response, Instant now, Effects out) {
+  public void onSpillAnswered(Input.SpillAnswered response, Instant now, Effects out) {
     response.rows().forEach(row -> gossip.holdings().tolerate(row.id(), row.sizeBytes()));
-    outbox.onBacklogAnswered(response, now, out);
+    outbox.onSpillAnswered(response, now, out);
   }
 
   public void onBodiesLoaded(List<TxId> ids, List<Transaction> bodies, Instant now, Effects out) {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 final class LogServerTest {
 
   private static final PeerId MEMBER = peer(1);
-  private static final PeerId STRANGER = peer(2);
+  private static final PeerId OUTSIDER = peer(2);
   private static final Transaction FIRST = tx("first");
   private static final Transaction SECOND = tx("second");
 
@@ -63,7 +63,7 @@ final class LogServerTest {
 
   @Test
   void onlyAMemberHoldsRetentionBack() {
-    for (PeerId reader : List.of(MEMBER, STRANGER)) {
+    for (PeerId reader : List.of(MEMBER, OUTSIDER)) {
       readPage(reader);
       server.onAck(reader, new LogPosition(log.run(), 1));
     }
@@ -72,11 +72,11 @@ final class LogServerTest {
   }
 
   @Test
-  void strangersCursorOfAnUnknownRunShowsARollback() {
+  void outsidersCursorOfAnUnknownRunShowsARollback() {
     Frame.History.Ask ask = askAfter(log.run() + 1, 9);
     HistoryPage page = new LogListing(log, START).page(ask);
-    server.onAsk(STRANGER, ask, effects());
-    server.onListed(new Input.LogListed(STRANGER, ask, Optional.of(page)), START, effects());
+    server.onAsk(OUTSIDER, ask, effects());
+    server.onListed(new Input.LogListed(OUTSIDER, ask, Optional.of(page)), START, effects());
 
     assertThat(state.times().hasOwnRecords(START.minusSeconds(1))).isFalse();
   }
@@ -105,10 +105,10 @@ final class LogServerTest {
 
   @Test
   void oneReaderHasALimitedNumberOfRequests() {
-    readPage(STRANGER);
+    readPage(OUTSIDER);
 
     for (int i = 1; i <= LogQuery.MAX_PAGES + 1; i++) {
-      assertThat(isRefused(STRANGER)).isEqualTo(i > LogQuery.MAX_PAGES);
+      assertThat(isRefused(OUTSIDER)).isEqualTo(i > LogQuery.MAX_PAGES);
     }
   }
 
@@ -117,7 +117,7 @@ final class LogServerTest {
     Effects out = effects();
 
     for (int i = 0; i < 100; i++) {
-      server.onAsk(STRANGER, ask(), out);
+      server.onAsk(OUTSIDER, ask(), out);
     }
 
     assertThat(only(Effect.ListLog.class, out.written())).hasSize(1);

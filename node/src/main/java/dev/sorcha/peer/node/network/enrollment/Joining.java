@@ -277,7 +277,7 @@ public final class Joining {
       throws IOException {
     Path stage = staged.prepare();
     SeenInvitations.of(dataDir).writeWith(invitation, stage);
-    // A node that was closed to strangers stays closed.
+    // A node that was closed to outsiders stays closed.
     boolean open =
         granted.open()
             && !invitation.isForLeaf()

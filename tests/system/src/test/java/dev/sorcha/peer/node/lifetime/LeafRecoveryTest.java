@@ -83,7 +83,7 @@ final class LeafRecoveryTest {
     });
   }
 
-  /** The shop leaves before the comparison, so its next sale begins the stream in a new index. */
+  /** The shop leaves before the comparison, so its next sale begins the strand in a new index. */
   @ParameterizedTest
   @ValueSource(ints = {0, -1})
   void hubThatReturnsToAnEmptyBackupGetsTheSalesBeforeTheNextOne(int shopClockErrorDays) {

@@ -339,10 +339,10 @@ final class Ledger {
       // The store reopens its files after a pause that grows with the time for which they failed.
       node.disturbedAt = simulation.nanos();
     }
-    if (answer instanceof Input.BacklogAnswered backlog) {
-      backlog.rows().forEach(row -> tracked(row.id()).lastPendingAt = all.size());
+    if (answer instanceof Input.SpillAnswered spill) {
+      spill.rows().forEach(row -> tracked(row.id()).lastPendingAt = all.size());
       if (node.history.rollbacks > 0) {
-        backlog.rows().forEach(row -> tracked(row.id()).returnedToOutboxAt = simulation.nanos());
+        spill.rows().forEach(row -> tracked(row.id()).returnedToOutboxAt = simulation.nanos());
       }
     }
     if (answer instanceof Input.Kept kept) {

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.config.TopicSettings;
@@ -285,7 +285,7 @@ final class Messaging {
       }
 
       @Override
-      public CompletableFuture<List<Checked>> inquire(List<StreamMark> marks, boolean alwaysReads) {
+      public CompletableFuture<List<Checked>> inquire(List<StrandMark> marks, boolean alwaysReads) {
         return bug == Bug.GIVES_UP_WITHOUT_ASKING
             ? CompletableFuture.completedFuture(
                 marks.stream().map(it -> new Checked(it, OptionalLong.of(it.needed()))).toList())

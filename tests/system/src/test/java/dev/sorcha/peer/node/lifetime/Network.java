@@ -13,7 +13,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.fragments.Lane;
 import dev.sorcha.peer.node.peerport.wiring.PeerTransport;
 import dev.sorcha.peer.sim.world.WireSize;
@@ -103,7 +103,7 @@ final class Network {
     End(Input.LinkUp up, LinkId other, NodeRun run, NodeRun peer) {
       this.id = up.link();
       this.isDialler = up.direction() == Direction.OUTBOUND;
-      this.isUpgraded = up.transport() == Protocol.REST;
+      this.isUpgraded = up.transport() == Transport.REST;
       this.other = other;
       this.run = run;
       this.peer = peer;
@@ -348,14 +348,14 @@ final class Network {
   }
 
   PeerTransport transportOf(NodeRun run) {
-    return new Transport(run);
+    return new VirtualTransport(run);
   }
 
-  private final class Transport implements PeerTransport {
+  private final class VirtualTransport implements PeerTransport {
 
     private final NodeRun run;
 
-    Transport(NodeRun run) {
+    VirtualTransport(NodeRun run) {
       this.run = run;
     }
 
@@ -368,7 +368,7 @@ final class Network {
     private void connect(
         PeerAddress address,
         Optional<PeerId> expected,
-        Protocol transport,
+        Transport transport,
         Consumer<NodeRun> reached,
         Function<Input.DialFailed, Input> failed) {
       run.after(
@@ -395,7 +395,7 @@ final class Network {
               run.after(CONNECT_TIMEOUT, () -> fail.accept(Failure.Kind.TIMED_OUT, "no answer"));
             } else if (peer.isEmpty()) {
               fail.accept(Failure.Kind.NOT_LISTENING, "connection refused");
-            } else if (transport != Protocol.REST && rejectsHttp2(run, peer.get())) {
+            } else if (transport != Transport.REST && rejectsHttp2(run, peer.get())) {
               Failure cut = new Failure(Failure.Kind.UNREACHABLE, "closed during the handshake");
               run.mailbox.put(
                   failed.apply(
@@ -414,22 +414,22 @@ final class Network {
     @Override
     public void dial(Effect.Dial dial) {
       PeerAddress address = dial.address();
-      Protocol rung = dial.transport();
+      Transport transport = dial.transport();
       connect(
           address,
           dial.expected(),
-          rung,
+          transport,
           peer -> {
             if (dial.opensLink()) {
-              open(peer, rung);
+              open(peer, transport);
             } else {
-              run.mailbox.put(new Input.DialAnswered(address, rung, peer.node.id));
+              run.mailbox.put(new Input.DialAnswered(address, transport, peer.node.id));
             }
           },
           failed -> failed);
     }
 
-    private void open(NodeRun peer, Protocol transport) {
+    private void open(NodeRun peer, Transport transport) {
       LinkId near = new LinkId(++numbers);
       LinkId far = new LinkId(++numbers);
       world.transcript.reachedIf(
@@ -549,13 +549,13 @@ final class Network {
     }
 
     @Override
-    public void call(PeerId to, PeerAddress at, Protocol rung, Request request) {
+    public void call(PeerId to, PeerAddress at, Transport transport, Request request) {
       world.backlogCheck.onCalled(run, request);
       Function<Failure, Input> failed = failure -> new Input.CallFailed(to, request, failure);
       connect(
           at,
           Optional.of(to),
-          rung,
+          transport,
           peer -> {
             Caller caller = new Caller(run.node.id, run.node.address.host());
             CompletableFuture<Response> answer =

@@ -242,7 +242,7 @@ final class TopicApplication {
       newest.clear();
     }
     Messaging.Sent before = newest.put(sent.series, sent);
-    boolean beginsBranch = entry.placement().branch() == entry.sequence();
+    boolean beginsBranch = entry.placement().timeline() == entry.sequence();
     if (before != null
         && before.number >= sent.number
         && !(beginsBranch && arrivedByASlowClock(before))) {

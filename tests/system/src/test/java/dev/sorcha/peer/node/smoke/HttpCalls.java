@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.smoke;
 
-import dev.sorcha.peer.node.Stranger;
+import dev.sorcha.peer.node.Outsider;
 import dev.sorcha.peer.node.api.http.ApiNames;
 import dev.sorcha.peer.node.peerport.rest.PeerRestPaths;
 import dev.sorcha.peer.node.released.Program;
@@ -65,7 +65,7 @@ final class HttpCalls {
   }
 
   /** Calls the peer port over HTTP/1.1. */
-  void call(Stranger peer, String calls) throws Exception {
+  void call(Outsider peer, String calls) throws Exception {
     for (String call : seen.calls(calls)) {
       String[] parts = call.split(" +", 4);
       HttpResponse<String> response = peer.send(peer.to(parts[2]).method(parts[1], body(parts)));

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.Stranger;
+import dev.sorcha.peer.node.Outsider;
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.node.released.Program.Node;
 import dev.sorcha.peer.support.ReleasedData;
@@ -353,8 +353,8 @@ final class Tour implements AutoCloseable {
   private void peerPort(Node node) throws Exception {
     URI address = URI.create("peer://" + node.fact("peer"));
     http.call(node, "api", "202 POST /api/v1/transactions @order");
-    try (Stranger peer =
-        new Stranger(
+    try (Outsider peer =
+        new Outsider(
             folder.resolve("stranger"), new PeerAddress(address.getHost(), address.getPort()))) {
       seen.placeholders.put(
           "PEER_INFO", "{\"address\":\"127.0.0.1\",\"port\":%d}".formatted(address.getPort()));

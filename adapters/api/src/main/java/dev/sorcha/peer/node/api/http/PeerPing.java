@@ -72,7 +72,7 @@ final class PeerPing {
         after.path(),
         reply ? "" : failure(before, after),
         why(peer),
-        after.ways().stream().map(PeerJson.Way::of).toList(),
+        after.transports().stream().map(PeerJson.Way::of).toList(),
         names.text(peer),
         names.isCertified(peer));
   }

@@ -174,7 +174,7 @@ public final class PeerJson {
           view.failures(),
           view.lastFailure(),
           ApiJson.millis(view.nextCheck()),
-          view.ways().stream().map(Way::of).toList(),
+          view.transports().stream().map(Way::of).toList(),
           view.presence().word(),
           ApiJson.millis(view.signs().since()),
           ApiJson.millis(view.signs().measuredAt()),
@@ -191,12 +191,12 @@ public final class PeerJson {
   /** One transport to a peer, under its name in the original services. */
   public record Way(String protocol, long tries, long worked, @Nullable Double latencyMs) {
 
-    public static Way of(NodeStatus.Way way) {
+    public static Way of(NodeStatus.TransportTries tried) {
       return new Way(
-          way.rung().wireName(),
-          way.tries(),
-          way.worked(),
-          ApiJson.fractionalMillis(way.latency()));
+          tried.transport().wireName(),
+          tried.tries(),
+          tried.worked(),
+          ApiJson.fractionalMillis(tried.latency()));
     }
   }
 

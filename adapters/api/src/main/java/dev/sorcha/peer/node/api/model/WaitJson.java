@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.api.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.sorcha.peer.node.topics.ordering.WaitingStream;
+import dev.sorcha.peer.node.topics.ordering.WaitingStrand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +22,14 @@ public final class WaitJson {
       List<TopicJson.Missing> lacking,
       long stalledMillis,
       boolean awaitsArchive) {
-    static WaitRow of(WaitingStream stream) {
+    static WaitRow of(WaitingStrand strand) {
       return new WaitRow(
-          stream.topic(),
-          TopicJson.Signer.of(stream.origin()),
-          stream.messages(),
-          stream.lacking().stream().map(TopicJson.Missing::of).toList(),
-          stream.stalledFor().toMillis(),
-          stream.awaitsArchive());
+          strand.topic(),
+          TopicJson.Signer.of(strand.origin()),
+          strand.messages(),
+          strand.lacking().stream().map(TopicJson.Missing::of).toList(),
+          strand.stalledFor().toMillis(),
+          strand.awaitsArchive());
     }
   }
 
@@ -39,11 +39,11 @@ public final class WaitJson {
    * @param truncated whether there are more than these
    */
   public record WaitList(String schema, List<WaitRow> waits, boolean truncated) {
-    public static WaitList of(List<WaitingStream> streams, int limit) {
+    public static WaitList of(List<WaitingStrand> strands, int limit) {
       return new WaitList(
           "topic-waits/v1",
-          streams.stream().limit(limit).map(WaitRow::of).toList(),
-          streams.size() > limit);
+          strands.stream().limit(limit).map(WaitRow::of).toList(),
+          strands.size() > limit);
     }
   }
 

@@ -9,10 +9,10 @@ import dev.sorcha.peer.core.boundary.Witness;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.wire.link.AskWitnesses;
-import dev.sorcha.peer.wire.link.CompareStreams;
-import dev.sorcha.peer.wire.link.StreamEnd;
-import dev.sorcha.peer.wire.link.StreamRange;
-import dev.sorcha.peer.wire.link.StreamsCompared;
+import dev.sorcha.peer.wire.link.CompareStrands;
+import dev.sorcha.peer.wire.link.StrandEnd;
+import dev.sorcha.peer.wire.link.StrandRange;
+import dev.sorcha.peer.wire.link.StrandsCompared;
 import dev.sorcha.peer.wire.link.Witnesses;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,8 +24,8 @@ final class ComparisonCodec {
 
   private ComparisonCodec() {}
 
-  static CompareStreams encode(History.Compare frame) {
-    CompareStreams.Builder message = CompareStreams.newBuilder().setQuestion(frame.number());
+  static CompareStrands encode(History.Compare frame) {
+    CompareStrands.Builder message = CompareStrands.newBuilder().setQuestion(frame.number());
     switch (frame.question()) {
       case Comparison.AskEnds(var origin, var afterTopic, var digest) -> {
         origin.map(LogCodec::bytes).ifPresent(message::setOrigin);
@@ -44,7 +44,7 @@ final class ComparisonCodec {
                 .setSentAt(Math.max(0, it.sentAt().toEpochMilli())));
         for (Comparison.Range range : lack.unwanted()) {
           message.addUnwanted(
-              StreamRange.newBuilder()
+              StrandRange.newBuilder()
                   .setEpoch(range.epoch())
                   .setFirst(range.first())
                   .setLast(range.last()));
@@ -54,8 +54,8 @@ final class ComparisonCodec {
     return message.build();
   }
 
-  static StreamsCompared encode(History.Compared frame) {
-    StreamsCompared.Builder message = StreamsCompared.newBuilder().setQuestion(frame.number());
+  static StrandsCompared encode(History.Compared frame) {
+    StrandsCompared.Builder message = StrandsCompared.newBuilder().setQuestion(frame.number());
     switch (frame.answer()) {
       case Comparison.Ends(var ends, var nextAfter, var origins) ->
           message
@@ -96,8 +96,8 @@ final class ComparisonCodec {
     return message.build();
   }
 
-  private static StreamEnd encode(Comparison.End end) {
-    return StreamEnd.newBuilder()
+  private static StrandEnd encode(Comparison.End end) {
+    return StrandEnd.newBuilder()
         .setTopic(end.topic())
         .setEpoch(end.epoch())
         .setNumber(end.number())
@@ -106,7 +106,7 @@ final class ComparisonCodec {
         .build();
   }
 
-  static History decode(CompareStreams message) throws MalformedMessageException {
+  static History decode(CompareStrands message) throws MalformedMessageException {
     Optional<PeerId> origin = origin(message.getOrigin());
     if (!message.hasLacking()) {
       return new History.Compare(
@@ -135,7 +135,7 @@ final class ComparisonCodec {
             origin, lack, sequence("after_position", message.getAfterPosition()), limit));
   }
 
-  static History decode(StreamsCompared message) throws MalformedMessageException {
+  static History decode(StrandsCompared message) throws MalformedMessageException {
     if (message.getOtherHubGone()) {
       return new History.Compared(message.getQuestion(), new Comparison.OtherHubGone());
     }
@@ -185,11 +185,11 @@ final class ComparisonCodec {
     return encoded.isEmpty() ? Optional.empty() : Optional.of(LogCodec.peer("origin", encoded));
   }
 
-  private static List<Comparison.End> ends(List<StreamEnd> encoded)
+  private static List<Comparison.End> ends(List<StrandEnd> encoded)
       throws MalformedMessageException {
     FieldRange.atMost("ends", encoded.size(), Comparison.MAX_ENDS);
     List<Comparison.End> ends = new ArrayList<>();
-    for (StreamEnd end : encoded) {
+    for (StrandEnd end : encoded) {
       ends.add(decode(end));
     }
     return ends;
@@ -205,7 +205,7 @@ final class ComparisonCodec {
     return members;
   }
 
-  private static Comparison.End decode(StreamEnd end) throws MalformedMessageException {
+  private static Comparison.End decode(StrandEnd end) throws MalformedMessageException {
     return new Comparison.End(
         topic(end.getTopic()),
         end.getEpoch(),

@@ -25,9 +25,9 @@ final class HelloCodec {
         .setArchive(hello.self().capabilities().archive())
         // A node of 0.5.0 uses these features only with a peer that names them.
         .setServesLog(true)
-        .setAnswersStreams(true)
+        .setAnswersStrands(true)
         .setWaitsForBacklog(true)
-        .setComparesStreams(true)
+        .setComparesStrands(true)
         .build();
   }
 

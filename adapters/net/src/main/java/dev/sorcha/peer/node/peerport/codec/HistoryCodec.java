@@ -50,12 +50,12 @@ final class HistoryCodec {
       case History.Ack(var cursor) ->
           out.setHistoryAck(
               HistoryAck.newBuilder().setRun(cursor.run()).setPosition(cursor.position()));
-      case History.AskStreams ask -> out.setAskStreams(StreamCodec.encode(ask));
-      case History.Compare ask -> out.setCompareStreams(ComparisonCodec.encode(ask));
-      case History.Compared answer -> out.setStreamsCompared(ComparisonCodec.encode(answer));
+      case History.AskStrands ask -> out.setAskStrands(StrandCodec.encode(ask));
+      case History.Compare ask -> out.setCompareStrands(ComparisonCodec.encode(ask));
+      case History.Compared answer -> out.setStrandsCompared(ComparisonCodec.encode(answer));
       case History.AskWitnesses ask -> out.setAskWitnesses(ComparisonCodec.encode(ask));
       case History.Witnesses answer -> out.setWitnesses(ComparisonCodec.encode(answer));
-      case History.StreamsPassed answer -> out.setStreamsPassed(StreamCodec.encode(answer));
+      case History.StrandsPassed answer -> out.setStrandsPassed(StrandCodec.encode(answer));
       case History.SlowLeaf(var leaf, var rate) ->
           out.setSlowLeaf(
               SlowLeaf.newBuilder().setLeaf(LogCodec.bytes(leaf)).setBytesPerSecond(rate));
@@ -103,10 +103,10 @@ final class HistoryCodec {
               new LogPosition(
                   message.getHistoryAck().getRun(),
                   sequence("position", message.getHistoryAck().getPosition())));
-      case ASK_STREAMS -> StreamCodec.decode(message.getAskStreams());
-      case STREAMS_PASSED -> StreamCodec.decode(message.getStreamsPassed());
-      case COMPARE_STREAMS -> ComparisonCodec.decode(message.getCompareStreams());
-      case STREAMS_COMPARED -> ComparisonCodec.decode(message.getStreamsCompared());
+      case ASK_STRANDS -> StrandCodec.decode(message.getAskStrands());
+      case STRANDS_PASSED -> StrandCodec.decode(message.getStrandsPassed());
+      case COMPARE_STRANDS -> ComparisonCodec.decode(message.getCompareStrands());
+      case STRANDS_COMPARED -> ComparisonCodec.decode(message.getStrandsCompared());
       case ASK_WITNESSES -> ComparisonCodec.decode(message.getAskWitnesses());
       case WITNESSES -> ComparisonCodec.decode(message.getWitnesses());
       case SLOW_LEAF ->

@@ -12,8 +12,8 @@ import dev.sorcha.peer.core.model.Hosts;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.loop.NodeClock;
 import dev.sorcha.peer.wire.discovery.PeerCapabilities;
@@ -210,7 +210,7 @@ public final class OriginalMessages {
     info.address()
         .filter(PeerAddress::isWebSocket)
         .ifPresent(url -> message.clearAddress().clearPort().setWebsocketUrl(url.toString()));
-    info.protocols().forEach(protocol -> message.addSupportedProtocols(protocol.wireName()));
+    info.transports().forEach(transport -> message.addSupportedProtocols(transport.wireName()));
     return message.build();
   }
 
@@ -268,10 +268,10 @@ public final class OriginalMessages {
       throw new MalformedMessageException(
           "address: " + message.getAddress().length() + " characters (expected: <= 255)");
     }
-    List<Protocol> protocols =
+    List<Transport> transports =
         message.getSupportedProtocolsList().stream()
             .limit(MAX_PROTOCOLS)
-            .flatMap(name -> Protocol.ofWireName(name).stream())
+            .flatMap(name -> Transport.ofWireName(name).stream())
             .toList();
     PeerCapabilities can = message.getCapabilities();
     PeerInfo info =
@@ -279,7 +279,7 @@ public final class OriginalMessages {
             id,
             message.getAddress(),
             message.getPort(),
-            protocols,
+            transports,
             new Capabilities(
                 can.getSupportsStreaming(),
                 // A peer without this field distributes transactions, as the original services

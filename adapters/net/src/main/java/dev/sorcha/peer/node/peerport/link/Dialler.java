@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.Channels;
 import dev.sorcha.peer.node.peerport.FailedDial;
@@ -93,52 +93,57 @@ public final class Dialler {
   /**
    * Starts a dial on a thread of its own, because its TLS context takes a millisecond to make.
    *
-   * @param rung {@link Protocol#REST} asks for a link by a {@code LinkUpgrade}
+   * @param transport {@link Transport#REST} asks for a link by a {@code LinkUpgrade}
    */
-  public void dial(PeerAddress address, Optional<PeerId> expected, Protocol rung) {
-    start(channels.carriers(address, expected), expected, rung, it -> FailedDial.report(inbox, it));
+  public void dial(PeerAddress address, Optional<PeerId> expected, Transport transport) {
+    start(
+        channels.carriers(address, expected),
+        expected,
+        transport,
+        it -> FailedDial.report(inbox, it));
   }
 
   private void start(
       Connector.Dial carriers,
       Optional<PeerId> expected,
-      Protocol rung,
+      Transport transport,
       Consumer<Input.DialFailed> report) {
     Consumer<Input.DialFailed> onFailed =
         FailedDial.afterOtherRoutes(
             carriers,
             timer::isShutdown,
-            (others, next) -> start(others, expected, rung, next),
+            (others, next) -> start(others, expected, transport, next),
             report);
     Thread.ofVirtual()
         .name("dial " + carriers.address())
-        .start(() -> open(carriers, expected, rung, onFailed));
+        .start(() -> open(carriers, expected, transport, onFailed));
   }
 
   private void open(
       Connector.Dial carriers,
       Optional<PeerId> expected,
-      Protocol rung,
+      Transport transport,
       Consumer<Input.DialFailed> onFailed) {
     PeerAddress address = carriers.address();
     try {
       Channels.Opened opened =
-          rung == Protocol.REST
+          transport == Transport.REST
               ? channels.openUpgraded(carriers, expected)
               : channels.open(carriers, expected);
-      if (rung == Protocol.GRPC) {
+      if (transport == Transport.GRPC) {
         UnaryDial dial = new UnaryDial(address, opened, calls, messages, refusals, onFailed);
         dial.begin();
         schedule(dial::requireHandshake, carriers.handshakeTimeoutMillis());
       } else {
-        new Attempt(rung, opened, onFailed, () -> start(carriers, expected, rung, onFailed))
+        new Attempt(
+                transport, opened, onFailed, () -> start(carriers, expected, transport, onFailed))
             .begin();
       }
     } catch (SSLException unusable) {
       inbox.put(
           new Input.DialFailed(
               address,
-              rung,
+              transport,
               DialStage.HANDSHAKE,
               Optional.empty(),
               new Failure(Failure.Kind.REFUSED, String.valueOf(unusable.getMessage()))));
@@ -161,7 +166,7 @@ public final class Dialler {
    */
   private final class Attempt implements ClientResponseObserver<PeerMessage, PeerMessage> {
 
-    private final Protocol transport;
+    private final Transport transport;
     private final PeerAddress address;
     private final ManagedChannel channel;
     private final PeerTls.Dial tls;
@@ -180,7 +185,7 @@ public final class Dialler {
     private volatile boolean http2Ready;
 
     Attempt(
-        Protocol transport,
+        Transport transport,
         Channels.Opened opened,
         Consumer<Input.DialFailed> onFailed,
         Runnable repeat) {
@@ -309,7 +314,7 @@ public final class Dialler {
       refusals.onFailedDial(carriers, tls.trust().presented(), error);
       // The request for an upgrade follows the peer's key, and comes before HTTP/2.
       boolean hasAskedForUpgrade =
-          transport == Protocol.REST && tls.trust().presented().isPresent();
+          transport == Transport.REST && tls.trust().presented().isPresent();
       finish(Statuses.failure(error), Statuses.stage(http2Ready || hasAskedForUpgrade, error));
     }
 

@@ -11,8 +11,8 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.loop.CoreInbox;
 import dev.sorcha.peer.node.peerport.CallTimeouts;
 import dev.sorcha.peer.node.peerport.FailedDial;
@@ -148,7 +148,7 @@ public final class RestCalls {
     report.accept(
         new Input.DialFailed(
             address,
-            Protocol.REST,
+            Transport.REST,
             secured ? DialStage.TALK : Statuses.stage(false, why),
             presented,
             Statuses.ofConnection(why)));
@@ -222,7 +222,9 @@ public final class RestCalls {
       connection.carriers().onReached(peer.get());
       pool(new Target(peer.get(), address)).adopt(connection);
       authorizer.onDialled(
-          peer.get(), connection.tls(), new Input.DialAnswered(address, Protocol.REST, peer.get()));
+          peer.get(),
+          connection.tls(),
+          new Input.DialAnswered(address, Transport.REST, peer.get()));
     }
 
     private void failed(boolean secured, Throwable why) {

@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.peerport.Channels;
 import dev.sorcha.peer.node.peerport.Refusals;
@@ -98,7 +98,7 @@ public final class UnaryDial implements ClientResponseObserver<PingRequest, Ping
       carriers.onReached(peer.get());
       calls.adopt(peer.get(), address, channel);
       refusals.onDialled(
-          peer.get(), tls, new Input.DialAnswered(address, Protocol.GRPC, peer.get()));
+          peer.get(), tls, new Input.DialAnswered(address, Transport.GRPC, peer.get()));
     } else {
       channel.shutdown();
     }
@@ -144,7 +144,7 @@ public final class UnaryDial implements ClientResponseObserver<PingRequest, Ping
     onFailed.accept(
         new Input.DialFailed(
             address,
-            Protocol.GRPC,
+            Transport.GRPC,
             Statuses.stage(http2Ready, lost),
             tls.trust().presented(),
             failure));

@@ -7,8 +7,8 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.facts.Resource;
 import dev.sorcha.peer.node.keys.PeerIds;
 import dev.sorcha.peer.node.loop.CoreInbox;
@@ -216,9 +216,9 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
             limits,
             guard,
             meters,
-            options.served().containsAll(List.of(Protocol.GRPC_STREAM, Protocol.REST)),
+            options.served().containsAll(List.of(Transport.GRPC_STREAM, Transport.REST)),
             (pipeline, ssl) -> {
-              if (options.served().contains(Protocol.REST)) {
+              if (options.served().contains(Transport.REST)) {
                 RestHandler.install(
                     pipeline,
                     ssl,
@@ -246,7 +246,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
             .channelFactory(Sockets::listening)
             .withChildOption(ChannelOption.ALLOCATOR, Buffers.SHARED)
             .directExecutor()
-            .intercept(new ServedProtocols(options.served()))
+            .intercept(new ServedTransports(options.served()))
             .intercept(new CallerInterceptor(PeerIds::of, authorizer))
             .intercept(slow)
             .intercept(new InternalErrors(FailedAnswers.STATUS))
@@ -361,7 +361,7 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
 
   @Override
   public void dial(Effect.Dial dial) {
-    if (dial.transport() == Protocol.REST && !dial.opensLink()) {
+    if (dial.transport() == Transport.REST && !dial.opensLink()) {
       rest.dial(dial.address(), dial.expected());
     } else {
       dialler.dial(dial.address(), dial.expected(), dial.transport());
@@ -394,8 +394,8 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
   }
 
   @Override
-  public void call(PeerId to, PeerAddress at, Protocol rung, Request request) {
-    switch (rung) {
+  public void call(PeerId to, PeerAddress at, Transport transport, Request request) {
+    switch (transport) {
       case GRPC_STREAM, GRPC -> calls.call(to, at, request);
       case REST -> rest.call(to, at, request);
     }

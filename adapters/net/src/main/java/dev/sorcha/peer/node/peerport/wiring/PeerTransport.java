@@ -7,7 +7,7 @@ import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 
 /** Carries out the core's effects on the network. No method blocks. */
@@ -34,7 +34,7 @@ public interface PeerTransport {
   void stopReading(PeerId peer, Duration time);
 
   /** Makes a unary call; the outcome goes to the core. */
-  void call(PeerId to, PeerAddress at, Protocol rung, Request request);
+  void call(PeerId to, PeerAddress at, Transport transport, Request request);
 
   /** Closes the connections for unary calls to a peer, after the calls in progress. */
   void hangUp(PeerId to, PeerAddress at);

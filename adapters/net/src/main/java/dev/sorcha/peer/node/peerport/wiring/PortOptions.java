@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.peerport.wiring;
 
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.peerport.CallTimeouts;
 import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.peerport.carrier.FrontEnds;
@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public record PortOptions(
     int maxTransactionBytes,
-    Set<Protocol> served,
+    Set<Transport> served,
     boolean compress,
     Optional<WebProxy> proxy,
     FrontEnds frontEnds,

@@ -45,8 +45,8 @@ final class HelloCodecTest {
   void helloHasItsVersionAndTheFlagsThatTheLastReleaseReads() {
     assertThat(own.getProtocol()).isEqualTo(Frame.Hello.PROTOCOL);
     assertThat(own.getServesLog()).isTrue();
-    assertThat(own.getAnswersStreams()).isTrue();
+    assertThat(own.getAnswersStrands()).isTrue();
     assertThat(own.getWaitsForBacklog()).isTrue();
-    assertThat(own.getComparesStreams()).isTrue();
+    assertThat(own.getComparesStrands()).isTrue();
   }
 }

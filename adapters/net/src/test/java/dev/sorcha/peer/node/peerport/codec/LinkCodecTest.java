@@ -21,9 +21,9 @@ import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.wire.communication.PeerMessage;
@@ -56,7 +56,7 @@ final class LinkCodecTest {
           SELF,
           "192.0.2.7",
           5001,
-          List.of(Protocol.GRPC_STREAM, Protocol.GRPC),
+          List.of(Transport.GRPC_STREAM, Transport.GRPC),
           new Capabilities(true, false, 1 << 20));
 
   private static final Symbol SYMBOL = new Symbol(Long.MIN_VALUE, -1);
@@ -69,9 +69,9 @@ final class LinkCodecTest {
           new Frame.Hello(INFO, "test/1"),
           new Frame.Hello(INFO, "test/1", 1, true, false),
           new Frame.Hello(INFO, "test/1", Integer.MAX_VALUE, false, true),
-          new Frame.History.AskStreams(
-              1, List.of(new StreamMark(INFO.id(), "orders", -2, 1, 3, 4))),
-          new Frame.History.StreamsPassed(1, List.of(0L, Long.MAX_VALUE)),
+          new Frame.History.AskStrands(
+              1, List.of(new StrandMark(INFO.id(), "orders", -2, 1, 3, 4))),
+          new Frame.History.StrandsPassed(1, List.of(0L, Long.MAX_VALUE)),
           new Frame.History.Compare(1, new Comparison.AskEnds(Optional.empty(), "sales", -1)),
           new Frame.History.Compare(
               2,

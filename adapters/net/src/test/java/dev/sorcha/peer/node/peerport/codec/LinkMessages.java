@@ -16,7 +16,7 @@ import dev.sorcha.peer.core.members.Replication;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.tls.TrustRules;
@@ -102,8 +102,8 @@ public final class LinkMessages implements FuzzTarget {
     frames.add(new Frame.History.AskHints(1, Optional.empty()));
     frames.add(new Frame.History.Hints(1, 2, List.of(new Announcement(id, 3)), List.of()));
     frames.add(
-        new Frame.History.AskStreams(1, List.of(new StreamMark(source, "orders", -2, 1, 3, 4))));
-    frames.add(new Frame.History.StreamsPassed(1, List.of(0L, Long.MAX_VALUE)));
+        new Frame.History.AskStrands(1, List.of(new StrandMark(source, "orders", -2, 1, 3, 4))));
+    frames.add(new Frame.History.StrandsPassed(1, List.of(0L, Long.MAX_VALUE)));
     frames.add(
         new Frame.History.Cursors(
             3,

@@ -11,7 +11,7 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.support.FuzzTarget;
 import dev.sorcha.peer.wire.discovery.PeerListResponse;
@@ -35,7 +35,7 @@ public final class OriginalCalls implements FuzzTarget {
           PEER,
           "192.0.2.7",
           5001,
-          List.of(Protocol.GRPC_STREAM, Protocol.GRPC),
+          List.of(Transport.GRPC_STREAM, Transport.GRPC),
           new Capabilities(true, false, 1 << 20));
 
   private final OriginalMessages messages =

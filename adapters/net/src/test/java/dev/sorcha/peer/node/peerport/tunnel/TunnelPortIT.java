@@ -72,14 +72,14 @@ final class TunnelPortIT {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final AtomicLong ids = new AtomicLong();
   @AutoClose private TwoPorts ports;
-  private PeerTls stranger;
+  private PeerTls outsider;
   private X509Certificate certificate;
 
   @BeforeEach
   void open(@TempDir Path folder) throws IOException {
     ports = new TwoPorts(folder);
     NodeIdentity identity = NodeIdentity.loadOrCreate(folder);
-    stranger = new PeerTls(identity, TrustRules.open(""));
+    outsider = new PeerTls(identity, TrustRules.open(""));
     certificate = identity.certificate();
     ports.called.serveMemberships(new LargeResponses());
   }
@@ -154,13 +154,13 @@ final class TunnelPortIT {
   }
 
   private MembershipClient client(PeerId issuer) {
-    return new MembershipClient(stranger, ports.caller.connector(), issuer, this::tunnel);
+    return new MembershipClient(outsider, ports.caller.connector(), issuer, this::tunnel);
   }
 
   private ManagedChannel direct() throws IOException {
     channels.add(
         NettyChannelBuilder.forAddress("127.0.0.1", ports.called.port())
-            .sslContext(stranger.dialPinned(ports.calledId).context())
+            .sslContext(outsider.dialPinned(ports.calledId).context())
             .build());
     return channels.getLast();
   }
@@ -184,7 +184,7 @@ final class TunnelPortIT {
   void tunnelServesNoLinksAndNoFurtherTunnels() throws Exception {
     channels.add(
         TunnelDials.open(
-            this::tunnel, stranger.dialPinned(ports.calledId), 1 << 20, Sockets.threads(false)));
+            this::tunnel, outsider.dialPinned(ports.calledId), 1 << 20, Sockets.threads(false)));
     ManagedChannel tunnel = channels.getLast();
     List<MethodDescriptor<?, ?>> others = new ArrayList<>();
     others.addAll(PeerCommunicationGrpc.getServiceDescriptor().getMethods());
@@ -272,7 +272,7 @@ final class TunnelPortIT {
         NettyChannelBuilder.forAddress("127.0.0.1", ports.called.port())
             .eventLoopGroup(Sockets.threads(false))
             .channelFactory(() -> Sockets.dialling().pipeline().addFirst(sender).channel())
-            .sslContext(stranger.dialPinned(ports.calledId).context())
+            .sslContext(outsider.dialPinned(ports.calledId).context())
             .build());
     return channels.getLast();
   }

@@ -15,8 +15,8 @@ import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.peerport.CallTimeouts;
 import dev.sorcha.peer.node.peerport.TwoPorts;
@@ -58,7 +58,7 @@ final class UnaryCallsIT {
 
   @Test
   void callInProgressIsAnsweredAfterHangUp() throws Exception {
-    ports.caller.call(ports.calledId, ports.address(), Protocol.GRPC, PING);
+    ports.caller.call(ports.calledId, ports.address(), Transport.GRPC, PING);
     TwoPorts.Asked asked = next(ports.asked);
     ports.caller.hangUp(ports.calledId, ports.address());
 
@@ -70,7 +70,7 @@ final class UnaryCallsIT {
   /** The channel had not even connected. */
   @Test
   void callJustBeforeHangUpIsAnswered() throws Exception {
-    ports.caller.call(ports.calledId, ports.address(), Protocol.GRPC, PING);
+    ports.caller.call(ports.calledId, ports.address(), Transport.GRPC, PING);
     ports.caller.hangUp(ports.calledId, ports.address());
 
     next(ports.asked).answer().complete(PONG);
@@ -81,7 +81,7 @@ final class UnaryCallsIT {
   @Test
   void callAfterHangUpConnectsAgain() throws Exception {
     for (int i = 0; i < 3; i++) {
-      ports.caller.call(ports.calledId, ports.address(), Protocol.GRPC, PING);
+      ports.caller.call(ports.calledId, ports.address(), Transport.GRPC, PING);
       next(ports.asked).answer().complete(PONG);
       assertThat(next(ports.outcomes)).isEqualTo(new Input.Answered(ports.calledId, PONG));
       ports.caller.hangUp(ports.calledId, ports.address());
@@ -91,7 +91,7 @@ final class UnaryCallsIT {
   @Test
   void hangUpWithoutAChannelChangesNothing() throws Exception {
     ports.caller.hangUp(ports.calledId, ports.address());
-    ports.caller.call(ports.calledId, ports.address(), Protocol.GRPC, PING);
+    ports.caller.call(ports.calledId, ports.address(), Transport.GRPC, PING);
 
     next(ports.asked).answer().complete(PONG);
 
@@ -108,7 +108,7 @@ final class UnaryCallsIT {
       TwoPorts.Asked asked = next(ports.asked);
       PeerAddress at = new PeerAddress("127.0.0.1", silent.getLocalPort());
       for (int i = 0; i < 4; i++) {
-        calls.call(stranger(i), at, new Request.ListPeers(10));
+        calls.call(outsider(i), at, new Request.ListPeers(10));
       }
       // When this call arrives, the owner has handled the others.
       calls.call(ports.calledId, ports.address(), PING);
@@ -122,7 +122,7 @@ final class UnaryCallsIT {
     }
   }
 
-  private static PeerId stranger(int number) {
+  private static PeerId outsider(int number) {
     return new PeerId(String.format(Locale.ROOT, "%064x", number));
   }
 
@@ -132,12 +132,12 @@ final class UnaryCallsIT {
     PeerAddress at = ports.address();
     ports.closeCalled();
     for (int i = 0; i < 5; i++) {
-      ports.caller.call(ports.calledId, at, Protocol.GRPC, PING);
+      ports.caller.call(ports.calledId, at, Transport.GRPC, PING);
       assertThat(failed(next(ports.outcomes)).kind()).isEqualTo(Failure.Kind.NOT_LISTENING);
     }
     try (ServerSocket back = new ServerSocket(at.port(), 1, InetAddress.getLoopbackAddress())) {
       back.setSoTimeout(20_000);
-      ports.caller.call(ports.calledId, at, Protocol.GRPC, PING);
+      ports.caller.call(ports.calledId, at, Transport.GRPC, PING);
 
       assertThat(back.accept().isConnected()).isTrue();
       assertThat(ports.outcomes).isEmpty();
@@ -146,7 +146,7 @@ final class UnaryCallsIT {
 
   @Test
   void unexpectedKeyMeansIdentity() throws Exception {
-    ports.caller.call(stranger(1), ports.address(), Protocol.GRPC, PING);
+    ports.caller.call(outsider(1), ports.address(), Transport.GRPC, PING);
 
     assertThat(failed(next(ports.outcomes)).kind()).isEqualTo(Failure.Kind.IDENTITY);
   }
@@ -154,12 +154,12 @@ final class UnaryCallsIT {
   @Test
   void readsAHundredPeersOfALongerList() throws Exception {
     Request.ListPeers list = new Request.ListPeers(100);
-    ports.caller.call(ports.calledId, ports.address(), Protocol.GRPC, list);
+    ports.caller.call(ports.calledId, ports.address(), Transport.GRPC, list);
     List<PeerInfo> infos =
         IntStream.range(0, 150)
             .mapToObj(i ->
                 new PeerInfo(
-                    stranger(i), "192.0.2.1", 5001, List.of(), new Capabilities(true, true, 1)))
+                    outsider(i), "192.0.2.1", 5001, List.of(), new Capabilities(true, true, 1)))
             .toList();
 
     next(ports.asked).answer().complete(new Response.Peers(list, infos, 150));
@@ -173,13 +173,13 @@ final class UnaryCallsIT {
   /** Legacy peers dial the host of a registration. */
   @ParameterizedTest
   @EnumSource(
-      value = Protocol.class,
+      value = Transport.class,
       names = {"GRPC", "REST"})
-  void registrationWithoutAHostNamesTheLocalAddress(Protocol protocol) throws Exception {
+  void registrationWithoutAHostNamesTheLocalAddress(Transport transport) throws Exception {
     PeerInfo claim =
         new PeerInfo(ports.callerId, "", 5001, List.of(), new Capabilities(true, true, 1));
 
-    ports.caller.call(ports.calledId, ports.address(), protocol, new Request.Register(claim));
+    ports.caller.call(ports.calledId, ports.address(), transport, new Request.Register(claim));
 
     assertThat(next(ports.asked).call().request())
         .isEqualTo(new Request.Register(claim.withHost("127.0.0.1")));
@@ -188,15 +188,15 @@ final class UnaryCallsIT {
   /** With the usual 10 s, the failure would come after that of the call that began first. */
   @ParameterizedTest
   @EnumSource(
-      value = Protocol.class,
+      value = Transport.class,
       names = {"GRPC", "REST"})
-  void notificationHasItsOwnTimeout(Protocol protocol) throws Exception {
+  void notificationHasItsOwnTimeout(Transport transport) throws Exception {
     CallTimeouts timeouts = new CallTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(30));
     try (TwoPorts impatient = new TwoPorts(folder.resolve("impatient"), timeouts)) {
       Request notify = new Request.Notify(new Announcement(TxId.parse("1".repeat(64)), 1));
-      impatient.caller.call(impatient.calledId, impatient.address(), protocol, PING);
+      impatient.caller.call(impatient.calledId, impatient.address(), transport, PING);
       next(impatient.asked);
-      impatient.caller.call(impatient.calledId, impatient.address(), protocol, notify);
+      impatient.caller.call(impatient.calledId, impatient.address(), transport, notify);
 
       assertThat(next(impatient.outcomes))
           .isInstanceOfSatisfying(
@@ -210,12 +210,12 @@ final class UnaryCallsIT {
 
   @ParameterizedTest
   @EnumSource(
-      value = Protocol.class,
+      value = Transport.class,
       names = {"GRPC", "REST"})
-  void countsTheBytesThatCompressionSaves(Protocol protocol) throws Exception {
+  void countsTheBytesThatCompressionSaves(Transport transport) throws Exception {
     Transaction zeros = Transaction.of(new byte[50_000]);
     Request.Get get = new Request.Get(zeros.id());
-    ports.caller.call(ports.calledId, ports.address(), protocol, get);
+    ports.caller.call(ports.calledId, ports.address(), transport, get);
     next(ports.asked).answer().complete(new Response.Found(get, zeros));
 
     assertThat(next(ports.outcomes)).isInstanceOf(Input.Answered.class);
@@ -250,7 +250,7 @@ final class UnaryCallsIT {
   private Request.Stream streamOfThreeChunks(Chunk last, int skipChunks) throws Exception {
     TxId id = last.digest();
     Request.Stream stream = new Request.Stream(id, 2 * Chunk.SIZE + last.size(), skipChunks);
-    ports.caller.call(ports.calledId, ports.address(), Protocol.GRPC, stream);
+    ports.caller.call(ports.calledId, ports.address(), Transport.GRPC, stream);
     Manifest manifest = new Manifest(stream.sizeBytes(), List.of(id, id, id));
     next(ports.asked).answer().complete(new Response.Contents(stream, manifest));
     return stream;

@@ -11,7 +11,7 @@ import dev.sorcha.peer.node.store.disk.SqliteLibrary;
 import dev.sorcha.peer.node.store.events.EventFile;
 import dev.sorcha.peer.node.store.log.Horizon;
 import dev.sorcha.peer.node.store.log.LogState;
-import dev.sorcha.peer.node.store.outbox.BacklogRange;
+import dev.sorcha.peer.node.store.outbox.SpillRange;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.store.upgrade.Upgrade;
@@ -237,7 +237,7 @@ public final class Backup {
       try (Connection copy = Database.connect(queue, true)) {
         Database.requireIntact(copy, queueFile, "check the disk");
         queued = Sql.number(copy, "SELECT count(*) FROM transaction_queue");
-        queued += BacklogRange.readAll(copy).values().stream().mapToLong(BacklogRange::count).sum();
+        queued += SpillRange.readAll(copy).values().stream().mapToLong(SpillRange::count).sum();
         if (Upgrade.isOld(copy)) {
           transactions = Sql.number(copy, "SELECT count(*) FROM transactions");
         } else {

@@ -86,7 +86,7 @@ public final class CoreLoader {
             known.tableKey(),
             known.reputations(),
             reader.query(on -> VerdictRows.rejected(on, MAX_REJECTED)))
-        .withBacklog(outbox.backlog());
+        .withSpill(outbox.spill());
   }
 
   /** Takes the account of each row from its record. The rows are in order of sequence. */

@@ -68,9 +68,9 @@ record GroupCommit(
         case Change.OfBody body -> bodies.add(body);
         // Releases are applied first, because they free outbox space for this group.
         case Change.Progress progress -> retention.released(outbox.apply(progress));
-        case Change.OfBacklog request ->
+        case Change.OfSpill request ->
             sink.accept(
-                file.isOpen() ? outbox.handle(request) : Input.BacklogAnswered.failed(request));
+                file.isOpen() ? outbox.handle(request) : Input.SpillAnswered.failed(request));
         case Change.OfOutbox letter -> {
           // The same bytes may be submitted again in this group.
           write(bodies, true);

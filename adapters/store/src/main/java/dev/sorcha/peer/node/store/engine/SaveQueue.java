@@ -261,7 +261,7 @@ final class SaveQueue {
       case Change.Reputations(var gone, var put) -> ROW_BYTES * (put.size() + gone.size());
       case Change.Large _,
           Change.OfOutbox _,
-          Change.OfBacklog _,
+          Change.OfSpill _,
           Change.OfPeers _,
           Change.NewRepairSource _,
           Change.NoRepairSource _ ->

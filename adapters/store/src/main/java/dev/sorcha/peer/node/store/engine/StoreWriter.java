@@ -124,8 +124,8 @@ public final class StoreWriter implements AutoCloseable {
   private void refuse(Change change, String detail) {
     if (change instanceof Change.OfBody body) {
       sink.accept(new Input.SaveFailed(body, detail));
-    } else if (change instanceof Change.OfBacklog request) {
-      sink.accept(Input.BacklogAnswered.failed(request));
+    } else if (change instanceof Change.OfSpill request) {
+      sink.accept(Input.SpillAnswered.failed(request));
     } else {
       // Harmless: after the next start the node announces an entry again, has a dead letter again,
       // or learns a peer again.
@@ -144,7 +144,7 @@ public final class StoreWriter implements AutoCloseable {
       case Change.NoRepairSource _ -> "the end of the wait for a repair";
       case Change.TableKey _ -> "the key of the peer table";
       case Change.OfOutbox ofOutbox -> OutboxState.describe(ofOutbox);
-      case Change.OfBody _, Change.Large _, Change.OfBacklog _, Change.Pin _ -> change.toString();
+      case Change.OfBody _, Change.Large _, Change.OfSpill _, Change.Pin _ -> change.toString();
     };
   }
 

@@ -125,7 +125,7 @@ final class WriteBatch {
    *
    * @param displaced those of their IDs that the store keeps outside the log
    * @param sink learns which submissions peers may get while the fsync runs, and which have left
-   *     the backlog
+   *     the spill
    * @return their records
    * @throws IOException if none of them counts as written
    */

@@ -105,10 +105,10 @@ public final class Horizon {
   /** The positions of those that no longer count. Used only by the store thread. */
   private final NavigableSet<Long> dropped = new TreeSet<>();
 
-  /** Further exempt transactions, which are too many to list: the backlog of the outbox. */
-  private Predicate<SegmentEntry> backlog = _ -> false;
+  /** Further exempt transactions, which are too many to list: the spill of the outbox. */
+  private Predicate<SegmentEntry> spill = _ -> false;
 
-  private long backlogIds;
+  private long spillIds;
 
   public Horizon(Marks marks) {
     this.marks = marks;
@@ -127,7 +127,7 @@ public final class Horizon {
   }
 
   public synchronized void exempt(SegmentEntry entry) {
-    if (backlog.test(entry)) {
+    if (spill.test(entry)) {
       return;
     }
     SegmentEntry earlier = exempted.put(entry.id(), entry);
@@ -140,18 +140,18 @@ public final class Horizon {
   }
 
   /**
-   * Replaces the backlog. Transactions that move into or out of it stay exempt without a gap.
+   * Replaces the spill. Transactions that move into or out of it stay exempt without a gap.
    *
-   * @param isInBacklog a test that never changes
+   * @param isInSpill a test that never changes
    * @param ids the number of transactions that pass the test
    */
-  public synchronized void setBacklog(
-      Predicate<SegmentEntry> isInBacklog,
+  public synchronized void setSpill(
+      Predicate<SegmentEntry> isInSpill,
       long ids,
       List<SegmentEntry> joined,
       List<SegmentEntry> left) {
-    backlog = isInBacklog;
-    backlogIds = ids;
+    spill = isInSpill;
+    spillIds = ids;
     for (SegmentEntry entry : joined) {
       if (exempted.remove(entry.id()) != null) {
         exemptAfterIds.remove(entry.position());
@@ -160,9 +160,9 @@ public final class Horizon {
     left.stream().filter(entry -> !marks.hasBody(entry)).forEach(this::exempt);
   }
 
-  /** The number of IDs that are stored only because they are exempt, and those of the backlog. */
+  /** The number of IDs that are stored only because they are exempt, and those of the spill. */
   public synchronized long exemptIds() {
-    return exempted.size() - exemptAfterIds.size() + backlogIds;
+    return exempted.size() - exemptAfterIds.size() + spillIds;
   }
 
   /** The record of a transaction that is exempt. */
@@ -208,6 +208,6 @@ public final class Horizon {
 
   private synchronized boolean isExempt(SegmentEntry entry) {
     SegmentEntry kept = exempted.get(entry.id());
-    return (kept != null && kept.position() == entry.position()) || backlog.test(entry);
+    return (kept != null && kept.position() == entry.position()) || spill.test(entry);
   }
 }

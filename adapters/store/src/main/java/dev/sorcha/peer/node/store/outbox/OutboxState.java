@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.store.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.Delivery;
@@ -36,7 +36,7 @@ import org.sqlite.SQLiteErrorCode;
 /**
  * The outbox and the dead letters as the store knows them. Their bytes are in the log. Their rows
  * are written together after a few seconds, so most transactions leave the outbox without one.
- * Entries that the core has no room for are in the {@link StoredBacklog} instead, and need no row.
+ * Entries that the core has no room for are in the {@link StoredSpill} instead, and need no row.
  *
  * <p>After a crash, own transactions without a row are in the outbox again, and the node announces
  * them again. Dead letters and what operators do with them are written with an fsync at once.
@@ -57,15 +57,15 @@ public final class OutboxState {
    */
   private static final int MAX = 1 << 16;
 
-  /** A start gives rows to this many submissions that lack one. The rest join the backlog. */
+  /** A start gives rows to this many submissions that lack one. The rest join the spill. */
   private static final int MAX_RECOVERED_ROWS = 1 << 14;
 
   private static final Logger log = LoggerFactory.getLogger(OutboxState.class);
 
   private final LogReads records;
-  private final StoredBacklog backlog;
+  private final StoredSpill spill;
 
-  /** All dead letters and all entries outside the backlog, with their sizes. */
+  /** All dead letters and all entries outside the spill, with their sizes. */
   private final Map<TxId, Integer> pending = new HashMap<>();
 
   /** An entry without a row, and its changes. */
@@ -76,17 +76,17 @@ public final class OutboxState {
   /** Changes of other entries, in order. */
   private final List<Change.OfOutbox> changes = new ArrayList<>();
 
-  /** Entries that have joined the backlog and still have a row. */
+  /** Entries that have joined the spill and still have a row. */
   private final List<TxId> deferred = new ArrayList<>();
 
   private final AtomicLong bytes = new AtomicLong();
 
   private boolean isUrgent;
 
-  /** Reads the backlog; {@link #load} must follow. */
+  /** Reads the spill; {@link #load} must follow. */
   public OutboxState(Connection on, LogReads records, Horizon horizon) throws SQLException {
     this.records = records;
-    this.backlog = new StoredBacklog(on, records, horizon);
+    this.spill = new StoredSpill(on, records, horizon);
   }
 
   /**
@@ -105,8 +105,8 @@ public final class OutboxState {
     List<OutboxRow> surplus = new ArrayList<>();
     for (LogCursor at = records.after(savedThrough); at.next(); ) {
       SegmentEntry entry = at.entry();
-      boolean isKnown = has(entry.id()) || backlog.has(entry) || discarded.contains(entry.id());
-      if (!BacklogRange.isSubmission(entry) || entry.is(LogRecord.PRUNED) || isKnown) {
+      boolean isKnown = has(entry.id()) || spill.has(entry) || discarded.contains(entry.id());
+      if (!SpillRange.isSubmission(entry) || entry.is(LogRecord.PRUNED) || isKnown) {
         continue;
       }
       Delivery accepted = at.head().map(LogRecord::delivery).orElse(null);
@@ -143,58 +143,56 @@ public final class OutboxState {
     known.forEach(it -> count(it.id(), it.sizeBytes()));
   }
 
-  /** Whether a transaction is a dead letter, or an entry outside the backlog. It is not pruned. */
+  /** Whether a transaction is a dead letter, or an entry outside the spill. It is not pruned. */
   public boolean has(TxId id) {
     return pending.containsKey(id);
   }
 
-  /** Whether a record is that of an entry in the backlog. It is not pruned. */
-  public boolean isInBacklog(SegmentEntry entry) {
-    return backlog.has(entry);
+  /** Whether a record is that of an entry in the spill. It is not pruned. */
+  public boolean isInSpill(SegmentEntry entry) {
+    return spill.has(entry);
   }
 
-  /** The backlog, for a starting core. It must run before the first save. */
-  public List<BacklogGroup> backlog() {
-    return backlog.groups();
+  /** The spill, for a starting core. It must run before the first save. */
+  public List<SpillGroup> spill() {
+    return spill.groups();
   }
 
-  /** Carries out a request for the backlog, and returns the response. */
-  public Input.BacklogAnswered handle(Change.OfBacklog request) {
+  /** Carries out a request for the spill, and returns the response. */
+  public Input.SpillAnswered handle(Change.OfSpill request) {
     try {
       List<OutboxRow> rows =
           switch (request) {
             case Change.Defer defer -> defer(defer.rows());
             case Change.TakeOldest(_, var holders, var max) ->
-                admit(backlog.takeOldest(holders, max));
+                admit(spill.takeOldest(holders, max));
             case Change.TakeOne take -> take(take.id());
-            case Change.ListBacklog(_, var after, var max) -> backlog.list(after, max);
+            case Change.ListSpill(_, var after, var max) -> spill.list(after, max);
           };
-      return new Input.BacklogAnswered(request.number(), rows, Optional.of(backlog.groups()));
+      return new Input.SpillAnswered(request.number(), rows, Optional.of(spill.groups()));
     } catch (IOException e) {
       log.error("cannot read the outbox from the log: {}; check the disk", e.toString());
-      return Input.BacklogAnswered.failed(request);
+      return Input.SpillAnswered.failed(request);
     }
   }
 
-  /**
-   * Takes a transaction that is submitted again from the backlog, so that it is there only once.
-   */
+  /** Takes a transaction that is submitted again from the spill, so that it is there only once. */
   public Optional<Input> onResubmitted(TxId id) throws IOException {
     List<OutboxRow> rows = take(id);
     return rows.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new Input.BacklogAnswered(
-                Input.BacklogAnswered.UNASKED, rows, Optional.of(backlog.groups())));
+            new Input.SpillAnswered(
+                Input.SpillAnswered.UNASKED, rows, Optional.of(spill.groups())));
   }
 
   private List<OutboxRow> take(TxId id) throws IOException {
     Optional<LogReads.Known> known =
-        has(id) || backlog.bytes() == 0 ? Optional.empty() : records.known(id);
-    return known.isEmpty() ? List.of() : admit(backlog.take(known.get().sequence()));
+        has(id) || spill.bytes() == 0 ? Optional.empty() : records.known(id);
+    return known.isEmpty() ? List.of() : admit(spill.take(known.get().sequence()));
   }
 
-  /** Makes ordinary entries of some that have left the backlog. */
+  /** Makes ordinary entries of some that have left the spill. */
   private List<OutboxRow> admit(List<OutboxRow> taken) {
     List<OutboxRow> rows = taken.stream().filter(row -> !has(row.id())).toList();
     for (OutboxRow row : rows) {
@@ -208,9 +206,9 @@ public final class OutboxState {
     return rows;
   }
 
-  /** Moves entries to the backlog, and returns those that it does not take. */
+  /** Moves entries to the spill, and returns those that it does not take. */
   private List<OutboxRow> defer(List<OutboxRow> rows) {
-    List<TxId> moved = backlog.add(rows).stream().map(OutboxRow::id).toList();
+    List<TxId> moved = spill.add(rows).stream().map(OutboxRow::id).toList();
     for (TxId id : forget(moved)) {
       if (fresh.remove(id) == null) {
         deferred.add(id);
@@ -222,7 +220,7 @@ public final class OutboxState {
 
   /** Size of all entries and dead letters. Any thread. */
   public long bytes() {
-    return bytes.get() + backlog.bytes();
+    return bytes.get() + spill.bytes();
   }
 
   /** Applies a change; returns the transactions that may be pruned afterwards. */
@@ -270,7 +268,7 @@ public final class OutboxState {
   public boolean needsCheckpoint() {
     return fresh.size() >= ReplayLimit.COUNT
         || !changes.isEmpty()
-        || backlog.isDirty()
+        || spill.isDirty()
         || fresh.values().stream().anyMatch(it -> !it.changes().isEmpty());
   }
 
@@ -282,9 +280,9 @@ public final class OutboxState {
     // In this order, each page of the index of hashes is read and written only once.
     List<Fresh> entries =
         fresh.values().stream().sorted(Comparator.comparing(it -> it.accepted().id())).toList();
-    backlog.write(on);
+    spill.write(on);
     try (Statements statements = new Statements(on)) {
-      // These go first, because an entry may have left the backlog again.
+      // These go first, because an entry may have left the spill again.
       for (TxId id : deferred) {
         OutboxRows.release(statements, id);
       }
@@ -316,7 +314,7 @@ public final class OutboxState {
     fresh.clear();
     changes.clear();
     deferred.clear();
-    backlog.written();
+    spill.written();
     isUrgent = false;
   }
 

@@ -20,6 +20,6 @@ public final class PendingBodies {
   /** Returns a test for the records of these transactions. */
   public static Predicate<SegmentEntry> read(Connection on) throws SQLException {
     Set<TxId> ids = Set.copyOf(Sql.list(on, IDS, row -> TxId.ofDigest(row.getBytes(1))));
-    return BacklogRange.within(BacklogRange.readAll(on)).or(entry -> ids.contains(entry.id()));
+    return SpillRange.within(SpillRange.readAll(on)).or(entry -> ids.contains(entry.id()));
   }
 }

@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.store.peers;
 
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,9 +32,9 @@ final class PeerColumns {
     return host.contains("/") ? PeerAddress.parse(host) : new PeerAddress(host, port);
   }
 
-  static String ofProtocols(List<Protocol> protocols) {
+  static String ofTransports(List<Transport> transports) {
     ArrayNode array = JsonMapper.shared().createArrayNode();
-    protocols.forEach(protocol -> array.add(protocol.wireName()));
+    transports.forEach(transport -> array.add(transport.wireName()));
     return array.toString();
   }
 
@@ -48,12 +48,12 @@ final class PeerColumns {
   }
 
   /** Ignores protocols of newer versions, as on the wire. */
-  static List<Protocol> protocols(Optional<String> json) {
-    List<Protocol> protocols = new ArrayList<>();
+  static List<Transport> transports(Optional<String> json) {
+    List<Transport> transports = new ArrayList<>();
     for (JsonNode name : JsonMapper.shared().readTree(json.orElse("[]")).asArray()) {
-      Protocol.ofWireName(String.valueOf(name.stringValue())).ifPresent(protocols::add);
+      Transport.ofWireName(String.valueOf(name.stringValue())).ifPresent(transports::add);
     }
-    return protocols;
+    return transports;
   }
 
   /** Missing fields are false or 0. Without any text the peer distributes, as on the wire. */

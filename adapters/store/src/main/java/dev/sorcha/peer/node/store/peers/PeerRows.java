@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.StoredPeer.Standing;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.store.sql.StoredRow;
 import java.sql.Connection;
@@ -74,7 +74,7 @@ final class PeerRows {
             info.id().hex(),
             info.address().map(PeerColumns::ofHost).orElse(info.host()),
             info.port(),
-            PeerColumns.ofProtocols(info.protocols()),
+            PeerColumns.ofTransports(info.transports()),
             PeerColumns.ofCapabilities(info.capabilities()),
             peer.firstHand(),
             peer.source(),
@@ -84,7 +84,7 @@ final class PeerRows {
             peer.reachedAt(),
             peer.failures(),
             peer.bootstrap(),
-            peer.transport().map(Protocol::wireName).orElse(""));
+            peer.transport().map(Transport::wireName).orElse(""));
     return Stream.concat(shared, Stream.of(further)).toList();
   }
 
@@ -100,7 +100,7 @@ final class PeerRows {
             new PeerId(row.text("peer_id")),
             "",
             row.integer("port", 1, 65_535),
-            PeerColumns.protocols(row.optionalText("supported_protocols")),
+            PeerColumns.transports(row.optionalText("supported_protocols")),
             PeerColumns.capabilities(row.optionalText("capabilities")));
     return new StoredPeer(
         host.isBlank() ? info : info.at(PeerColumns.address(host, info.port())),
@@ -114,7 +114,7 @@ final class PeerRows {
         row.flag("is_bootstrap"),
         row.integer("anchor", 0, 4),
         row.optionalTime("next_try"),
-        row.optionalText("rung").flatMap(Protocol::ofWireName));
+        row.optionalText("rung").flatMap(Transport::ofWireName));
   }
 
   private static Standing standing(StoredRow row) throws SQLException {

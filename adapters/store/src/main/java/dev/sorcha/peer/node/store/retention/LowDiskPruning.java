@@ -91,7 +91,7 @@ final class LowDiskPruning {
       long inSegment = 0;
       for (LogCursor at = new LogCursor(segment, 0); freed < wanted && at.next(); ) {
         SegmentEntry entry = at.entry();
-        if (outbox.has(entry.id()) || outbox.isInBacklog(entry)) {
+        if (outbox.has(entry.id()) || outbox.isInSpill(entry)) {
           continue;
         }
         inSegment += entry.recordBytes() - LogRecord.HEAD;

@@ -203,7 +203,7 @@ public final class Retention {
 
   /** Whether the outbox needs this record. Of a body that returned, it needs only the newest. */
   private boolean isPending(SegmentEntry entry) throws IOException {
-    return outbox.isInBacklog(entry)
+    return outbox.isInSpill(entry)
         || (outbox.has(entry.id()) && !transactions.reads().isSuperseded(entry));
   }
 

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.StoredPeer.Standing;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +46,7 @@ final class KeptPeers {
             id(number),
             "2001:db8::7",
             65_535,
-            List.of(Protocol.GRPC_STREAM, Protocol.GRPC, Protocol.REST),
+            List.of(Transport.GRPC_STREAM, Transport.GRPC, Transport.REST),
             new Capabilities(true, true, Integer.MAX_VALUE)),
         Standing.TRIED,
         true,
@@ -66,7 +66,7 @@ final class KeptPeers {
             id(number),
             "198.51.100.1",
             1,
-            List.of(Protocol.GRPC),
+            List.of(Transport.GRPC),
             new Capabilities(true, false, 1)),
         Standing.DEPARTED,
         true,

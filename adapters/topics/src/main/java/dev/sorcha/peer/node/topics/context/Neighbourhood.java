@@ -11,7 +11,7 @@ import java.util.Set;
  * @param isUpToDate whether it is connected or standalone, and waits for no transaction
  * @param awaitsArchive whether it expects the history from an archive, and has not read it since
  *     its start
- * @param answering the linked members that serve their logs and answer questions about streams
+ * @param answering the linked members that serve their logs and answer questions about strands
  * @param unanswering all other peers that can send it transactions, apart from leaves
  * @param leaves the linked leaves, which send only their own messages
  */

@@ -43,7 +43,7 @@ public enum IndexInvariant {
       differences(
           "SELECT listing, origin, messages, bytes FROM summaries WHERE messages != 0",
           "SELECT listing, lower(hex(origin)), sum(count), sum(size) FROM entries GROUP BY 1, 2")),
-  ORIGINS_COUNT_THEIR_STREAMS(
+  ORIGINS_COUNT_THEIR_STRANDS(
       differences(
           "SELECT is_trusted, origin, streams FROM origins WHERE streams != 0",
           "SELECT listing NOT LIKE '?%', origin, count(*) FROM streams GROUP BY 1, 2")),
@@ -92,8 +92,8 @@ public enum IndexInvariant {
       throws StoreException {
     Object[] memory = {
       tables.entries().last(),
-      tables.streams().size(),
-      tables.waiting().streams(),
+      tables.strands().size(),
+      tables.waiting().strands(),
       tables.waiting().envelopes(),
       tables.copies().bytes()
     };

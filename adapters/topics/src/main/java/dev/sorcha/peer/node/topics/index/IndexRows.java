@@ -38,19 +38,19 @@ final class IndexRows {
         entry.receivedAt());
   }
 
-  /** Deletes entries, with one statement for the summary of each stream. */
+  /** Deletes entries, with one statement for the summary of each strand. */
   static void delete(IndexConnection on, List<IndexEntry> entries) throws SQLException {
     String positions = entries.stream().map(IndexEntry::last).toList().toString();
     on.update("DELETE FROM entries WHERE " + AT_POSITIONS, positions);
     for (IndexEntry entry : entries) {
       on.postings().remove(on.postings().memberOf(entry));
     }
-    for (List<IndexEntry> stream : byStream(entries)) {
-      String listing = stream.getFirst().listing();
-      String origin = stream.getFirst().origin().hex();
+    for (List<IndexEntry> strand : byStrand(entries)) {
+      String listing = strand.getFirst().listing();
+      String origin = strand.getFirst().origin().hex();
       String where = " WHERE listing = ?1 AND origin = ?2";
-      long messages = stream.stream().mapToLong(IndexEntry::count).sum();
-      long bytes = stream.stream().mapToLong(IndexEntry::sizeBytes).sum();
+      long messages = strand.stream().mapToLong(IndexEntry::count).sum();
+      long bytes = strand.stream().mapToLong(IndexEntry::sizeBytes).sum();
       String reduce = "UPDATE summaries SET messages = messages - ?3, bytes = bytes - ?4";
       if (on.update(reduce + where + " AND messages > ?3", listing, origin, messages, bytes) == 0) {
         on.update("DELETE FROM summaries" + where, listing, origin);
@@ -58,11 +58,11 @@ final class IndexRows {
     }
   }
 
-  static Collection<List<IndexEntry>> byStream(List<IndexEntry> entries) {
+  static Collection<List<IndexEntry>> byStrand(List<IndexEntry> entries) {
     return entries.stream()
         .collect(
             Collectors.groupingBy(
-                it -> MessageSelection.streamOf(it.origin(), it.listing()),
+                it -> MessageSelection.strandOf(it.origin(), it.listing()),
                 LinkedHashMap::new,
                 Collectors.toList()))
         .values();
@@ -114,7 +114,7 @@ final class IndexRows {
         0, // Only versions 1 and 2 counted the earlier messages of the listing here.
         placement.beganEarlier() ? 1 : 0,
         entry.keyStatus().name(),
-        placement.branch());
+        placement.timeline());
   }
 
   private static IndexEntry entryOf(Row row) {

@@ -2,4 +2,4 @@ package dev.sorcha.peer.node.topics.index;
 
 /** The parts of an open index. An error ends their use, because their caches are then wrong. */
 public record IndexTables(
-    IndexWriter entries, StreamTable streams, WaitingTable waiting, EnvelopeCopies copies) {}
+    IndexWriter entries, StrandTable strands, WaitingTable waiting, EnvelopeCopies copies) {}

@@ -71,7 +71,7 @@ final class IndexTail {
       if (after < start) {
         return Optional.empty();
       }
-      // A stream would first count all later entries.
+      // A strand would first count all later entries.
       List<IndexEntry> found = new ArrayList<>();
       for (IndexEntry entry : entries.tailMap(after, false).values()) {
         if (entry.last() > through || found.size() == max) {

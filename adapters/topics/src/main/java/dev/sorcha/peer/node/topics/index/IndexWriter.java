@@ -90,8 +90,8 @@ public final class IndexWriter {
         new IndexEntry(
             last + envelope.count(),
             envelope.count(),
-            MessageSelection.listing(envelope.stream()),
-            envelope.stream().origin(),
+            MessageSelection.listing(envelope.strand()),
+            envelope.strand().origin(),
             envelope.header().epoch(),
             envelope.header().firstNumber(),
             placement,
@@ -160,8 +160,8 @@ public final class IndexWriter {
       if (arePruned) {
         PrunedRows pruned = new PrunedRows(on);
         pruned.add(entries);
-        for (List<IndexEntry> stream : IndexRows.byStream(entries)) {
-          pruned.forgetIfUnused(stream.getFirst().listing(), stream.getFirst().origin().hex());
+        for (List<IndexEntry> strand : IndexRows.byStrand(entries)) {
+          pruned.forgetIfUnused(strand.getFirst().listing(), strand.getFirst().origin().hex());
         }
       }
       entries.forEach(entry -> index.backlogs.onDeleted(entry, arePruned));

@@ -8,7 +8,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.Scopes.Table;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,7 +61,7 @@ public final class LeafRows {
     }
   }
 
-  /** The last of some pruned envelopes of a branch, with the latest of their arrivals. */
+  /** The last of some pruned envelopes of a timeline, with the latest of their arrivals. */
   public record Pruned(long position, long time, String topic, TxId hash) implements OfTopic {}
 
   /** A gap of this node, or pruned envelopes that no hash stands for. */
@@ -178,10 +178,10 @@ public final class LeafRows {
     return items;
   }
 
-  /** A row whose origin or topic is forgotten stands for other streams too. */
+  /** A row whose origin or topic is forgotten stands for other strands too. */
   private static Item prunedOf(Row row) {
-    boolean isOfOneStream = row.bytes(3).length > 0 && !row.text(4).equals(PrunedRows.FORGOTTEN);
-    return isOfOneStream && row.bytes(2).length > 0
+    boolean isOfOneStrand = row.bytes(3).length > 0 && !row.text(4).equals(PrunedRows.FORGOTTEN);
+    return isOfOneStrand && row.bytes(2).length > 0
         ? new Pruned(row.number(0), row.number(1), row.text(4), TxId.ofDigest(row.bytes(2)))
         : new Unknown(row.number(0), row.number(1));
   }
@@ -203,13 +203,13 @@ public final class LeafRows {
     return listings.filter(listing -> !MessageSelection.isOfStrangers(listing)).toList();
   }
 
-  /** The first entry of a stream whose envelope has this sequence in the log, or a later one. */
+  /** The first entry of a strand whose envelope has this sequence in the log, or a later one. */
   public Optional<IndexEntry> firstFrom(long sequence, PeerId origin, String topic)
       throws StoreException {
     return file.query(on ->
         firstOf(
             on,
-            new StreamKey(origin, topic, true),
+            new StrandKey(origin, topic, true),
             Milestones.beforeSequence(on, sequence),
             "sequence >= ?2",
             sequence));
@@ -223,24 +223,24 @@ public final class LeafRows {
         on -> new SelectedRows(on, selection).first(Table.ENTRIES, 0, Long.MAX_VALUE) > 0);
   }
 
-  /** The first entries of a member's stream after a position. */
-  public List<IndexEntry> ofStream(StreamKey stream, long after, int max) throws StoreException {
-    return file.query(on -> rowsOf(on, stream).entries(after, Long.MAX_VALUE, max));
+  /** The first entries of a member's strand after a position. */
+  public List<IndexEntry> ofStrand(StrandKey strand, long after, int max) throws StoreException {
+    return file.query(on -> rowsOf(on, strand).entries(after, Long.MAX_VALUE, max));
   }
 
   /**
-   * The position before the first entry that a stream has in order in any of these epochs; 0 if it
-   * has none. A late one may follow newer epochs. This search passes the stream's earlier entries.
+   * The position before the first entry that a strand has in order in any of these epochs; 0 if it
+   * has none. A late one may follow newer epochs. This search passes the strand's earlier entries.
    */
-  public long beforeEpochs(StreamKey stream, List<Long> epochs) throws StoreException {
+  public long beforeEpochs(StrandKey strand, List<Long> epochs) throws StoreException {
     String condition = "kind = 'NEXT' AND epoch IN (SELECT value FROM json_each(?2))";
-    return file.query(on -> firstOf(on, stream, 0, condition, epochs.toString()))
+    return file.query(on -> firstOf(on, strand, 0, condition, epochs.toString()))
         .map(entry -> entry.last() - 1)
         .orElse(0L);
   }
 
   private static Optional<IndexEntry> firstOf(
-      IndexConnection on, StreamKey stream, long after, String condition, Object value)
+      IndexConnection on, StrandKey strand, long after, String condition, Object value)
       throws SQLException {
     String clauses =
         "NOT INDEXED WHERE "
@@ -248,7 +248,7 @@ public final class LeafRows {
             + " AND "
             + condition
             + " ORDER BY last LIMIT 1";
-    return rowsOf(on, stream)
+    return rowsOf(on, strand)
         .find(
             Table.ENTRIES,
             after,
@@ -260,10 +260,10 @@ public final class LeafRows {
         .findFirst();
   }
 
-  private static SelectedRows rowsOf(IndexConnection on, StreamKey stream) {
-    var origin = new OriginFilter(List.of(stream.origin().hex()), false);
+  private static SelectedRows rowsOf(IndexConnection on, StrandKey strand) {
+    var origin = new OriginFilter(List.of(strand.origin().hex()), false);
     return new SelectedRows(
-        on, new MessageSelection(new TopicFilter(List.of(stream.topic())), false, origin));
+        on, new MessageSelection(new TopicFilter(List.of(strand.topic())), false, origin));
   }
 
   /** The entry of an envelope, if the index has a copy of that. */

@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.topics.index;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
@@ -27,12 +27,12 @@ public record MessageSelection(TopicFilter topics, boolean withStrangers, Origin
     return isTrusted ? topic : STRANGERS + topic;
   }
 
-  static String listing(StreamKey stream) {
-    return listing(stream.topic(), stream.isTrusted());
+  static String listing(StrandKey strand) {
+    return listing(strand.topic(), strand.isTrusted());
   }
 
-  static StreamKey streamOf(PeerId origin, String listing) {
-    return new StreamKey(origin, topicOf(listing), !isOfStrangers(listing));
+  static StrandKey strandOf(PeerId origin, String listing) {
+    return new StrandKey(origin, topicOf(listing), !isOfStrangers(listing));
   }
 
   public static String topicOf(String listing) {

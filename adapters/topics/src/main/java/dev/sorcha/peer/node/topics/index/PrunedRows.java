@@ -14,8 +14,8 @@ import java.util.Set;
 
 /**
  * The statements on the table {@code pruned}. Between two entries of a listing, one row stays for
- * each signer, so that no reader is stopped by the loss of messages that it does not want. Branches
- * stay apart, because a leaf that has the end of one may lack another.
+ * each signer, so that no reader is stopped by the loss of messages that it does not want.
+ * Timelines stay apart, because a leaf that has the end of one may lack another.
  */
 final class PrunedRows {
 
@@ -26,18 +26,18 @@ final class PrunedRows {
   private static final String FORGOTTEN_STRANGERS = MessageSelection.listing(FORGOTTEN, false);
 
   /** The limit for a signer's rows between two entries of a listing. */
-  private static final int MAX_BRANCHES = 8;
+  private static final int MAX_TIMELINES = 8;
 
-  private static final long SEVERAL_BRANCHES = -1;
+  private static final long SEVERAL_TIMELINES = -1;
   private static final HexFormat HEX = HexFormat.of();
 
   private record Signer(String origin, String keyStatus) {}
 
   /** A row of the table. The origin and the hash are in hex. */
   private record Mark(
-      long last, String listing, Signer signer, long receivedAt, String hash, long branch) {
+      long last, String listing, Signer signer, long receivedAt, String hash, long timeline) {
 
-    /** An envelope that was out of order is a branch of its own. */
+    /** An envelope that was out of order is a timeline of its own. */
     static Mark of(IndexEntry entry) {
       Placement placement = entry.placement();
       return new Mark(
@@ -46,7 +46,7 @@ final class PrunedRows {
           new Signer(entry.origin().hex(), entry.keyStatus().name()),
           entry.receivedAt(),
           entry.hash().hex(),
-          placement.kind() == Placement.Kind.NEXT ? placement.branch() : entry.sequence());
+          placement.kind() == Placement.Kind.NEXT ? placement.timeline() : entry.sequence());
     }
 
     static Mark of(Row row) {
@@ -61,7 +61,7 @@ final class PrunedRows {
 
     Mark with(String otherListing, String origin) {
       return new Mark(
-          last, otherListing, new Signer(origin, signer.keyStatus()), receivedAt, hash, branch);
+          last, otherListing, new Signer(origin, signer.keyStatus()), receivedAt, hash, timeline);
     }
 
     Postings.Member member() {
@@ -126,7 +126,7 @@ final class PrunedRows {
         next.isEmpty() ? Long.MAX_VALUE : next.getFirst());
   }
 
-  /** Leaves one row for each branch of a signer in a run. */
+  /** Leaves one row for each timeline of a signer in a run. */
   private void keepLast(Run run, Signer signer, List<Mark> added) throws SQLException {
     List<Mark> stored =
         select(
@@ -140,24 +140,24 @@ final class PrunedRows {
     all.addAll(added);
     all.sort(Comparator.comparingLong(Mark::last));
     // In the order of their ends.
-    LinkedHashMap<Long, List<Mark>> branches = new LinkedHashMap<>();
+    LinkedHashMap<Long, List<Mark>> timelines = new LinkedHashMap<>();
     for (Mark mark : all) {
-      long branch = signer.origin().equals(Scopes.UNKNOWN_ORIGIN) ? 0 : mark.branch();
-      List<Mark> ofBranch = branches.getOrDefault(branch, new ArrayList<>());
-      ofBranch.add(mark);
-      branches.putLast(branch, ofBranch);
+      long timeline = signer.origin().equals(Scopes.UNKNOWN_ORIGIN) ? 0 : mark.timeline();
+      List<Mark> ofTimeline = timelines.getOrDefault(timeline, new ArrayList<>());
+      ofTimeline.add(mark);
+      timelines.putLast(timeline, ofTimeline);
     }
     List<Mark> kept = new ArrayList<>();
-    if (branches.size() > MAX_BRANCHES) {
+    if (timelines.size() > MAX_TIMELINES) {
       List<Mark> oldest = new ArrayList<>();
-      while (branches.size() >= MAX_BRANCHES) {
-        oldest.addAll(branches.pollFirstEntry().getValue());
+      while (timelines.size() >= MAX_TIMELINES) {
+        oldest.addAll(timelines.pollFirstEntry().getValue());
       }
       Mark last = merged(oldest);
       kept.add(
-          new Mark(last.last(), run.listing(), signer, last.receivedAt(), "", SEVERAL_BRANCHES));
+          new Mark(last.last(), run.listing(), signer, last.receivedAt(), "", SEVERAL_TIMELINES));
     }
-    branches.values().forEach(branch -> kept.add(merged(branch)));
+    timelines.values().forEach(timeline -> kept.add(merged(timeline)));
     replace(stored, kept);
   }
 
@@ -165,12 +165,13 @@ final class PrunedRows {
   private static Mark merged(List<Mark> marks) {
     Mark last = marks.getLast();
     long latest = marks.stream().mapToLong(Mark::receivedAt).max().orElseThrow();
-    return new Mark(last.last(), last.listing(), last.signer(), latest, last.hash(), last.branch());
+    return new Mark(
+        last.last(), last.listing(), last.signer(), latest, last.hash(), last.timeline());
   }
 
   /**
-   * Forgets which rows were an origin's once it has no stream in their listing. The limit of
-   * streams thus also limits those rows.
+   * Forgets which rows were an origin's once it has no strand in their listing. The limit of
+   * strands thus also limits those rows.
    */
   void forgetIfUnused(String listing, String origin) throws SQLException {
     if (on.number("SELECT count(*) FROM streams WHERE origin = ? AND listing = ?", origin, listing)
@@ -185,7 +186,7 @@ final class PrunedRows {
     forgetIfUnused(listing);
   }
 
-  /** Forgets a listing if it has no entries, and no origin has a stream in it. */
+  /** Forgets a listing if it has no entries, and no origin has a strand in it. */
   private void forgetIfUnused(String listing) throws SQLException {
     String uses =
         "SELECT EXISTS (SELECT 1 FROM summaries WHERE listing = ?1)"
@@ -232,7 +233,7 @@ final class PrunedRows {
           mark.signer().keyStatus(),
           mark.receivedAt(),
           mark.hash(),
-          mark.branch());
+          mark.timeline());
       on.postings().add(mark.member());
     }
   }

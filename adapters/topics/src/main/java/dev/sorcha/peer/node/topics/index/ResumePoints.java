@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Where subscribers continue in a rebuilt index. Their open streams need this, because they read
+ * Where subscribers continue in a rebuilt index. Their open strands need this, because they read
  * the stored cursor only once. Thread-safe.
  */
 public final class ResumePoints {

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.topics.index;
 
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 
 /**
- * A stream with waiting envelopes.
+ * A strand with waiting envelopes.
  *
  * @param messages the number of messages in them
  * @param progressAt the running time at which the wait began, or an awaited message last arrived
@@ -13,7 +13,7 @@ import dev.sorcha.peer.node.topics.order.StreamKey;
  */
 public record Wait(
     long id,
-    StreamKey stream,
+    StrandKey strand,
     long messages,
     long progressAt,
     long timerFrom,
@@ -23,7 +23,7 @@ public record Wait(
   static Wait of(Row row) {
     return new Wait(
         row.number(0),
-        MessageSelection.streamOf(new PeerId(row.text(1)), row.text(2)),
+        MessageSelection.strandOf(new PeerId(row.text(1)), row.text(2)),
         row.number(3),
         row.number(4),
         row.number(5),

@@ -30,7 +30,7 @@ final class WaitingRows {
             .putInt(row.sizeBytes())
             .putLong(envelope.receivedAt())
             .put(envelope.identity().toBytes())
-            .put(HexFormat.of().parseHex(envelope.stream().origin().hex()))
+            .put(HexFormat.of().parseHex(envelope.strand().origin().hex()))
             .put(HexFormat.of().parseHex(envelope.key().hex()))
             .putInt(envelope.generation())
             .putLong(header.followsNumber())
@@ -48,7 +48,7 @@ final class WaitingRows {
             header.firstNumber(),
             header.followsEpoch(),
             header.time(),
-            MessageSelection.listing(envelope.stream()),
+            MessageSelection.listing(envelope.strand()),
             details.array(),
             (long) header.clockSetbacks()));
   }
@@ -87,7 +87,7 @@ final class WaitingRows {
     return new VerifiedEnvelope(
         new Delivery(sequence, hash, sizeBytes, receivedAt, from),
         identity,
-        MessageSelection.streamOf(origin, listing),
+        MessageSelection.strandOf(origin, listing),
         key,
         generation,
         new EnvelopeHeader(

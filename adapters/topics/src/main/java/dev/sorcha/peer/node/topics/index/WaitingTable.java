@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.topics.index;
 
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import dev.sorcha.peer.node.topics.order.Uptime;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.sql.SQLException;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The envelopes that wait for earlier ones, and when their streams are looked at next. The log's
+ * The envelopes that wait for earlier ones, and when their strands are looked at next. The log's
  * retention limits their number. Only the indexer's thread uses it.
  */
 public final class WaitingTable {
@@ -20,7 +20,7 @@ public final class WaitingTable {
 
   private final IndexFile file;
   private int envelopes;
-  private int streams;
+  private int strands;
 
   public WaitingTable(IndexFile file) throws StoreException {
     this.file = file;
@@ -29,7 +29,7 @@ public final class WaitingTable {
 
   private int count(IndexConnection on) throws SQLException {
     envelopes = (int) on.number("SELECT count(*) FROM waiting");
-    streams = (int) on.number("SELECT count(*) FROM waits");
+    strands = (int) on.number("SELECT count(*) FROM waits");
     return envelopes;
   }
 
@@ -37,17 +37,17 @@ public final class WaitingTable {
     return envelopes;
   }
 
-  public int streams() {
-    return streams;
+  public int strands() {
+    return strands;
   }
 
   // Envelopes.
 
   public void add(VerifiedEnvelope envelope) throws StoreException {
-    Optional<Wait> known = of(envelope.stream());
+    Optional<Wait> known = of(envelope.strand());
     long now = envelope.verifiedAt().runningMillis();
     file.write(on -> {
-      long id = known.isPresent() ? known.get().id() : begin(on, envelope.stream(), now);
+      long id = known.isPresent() ? known.get().id() : begin(on, envelope.strand(), now);
       WaitingRows.insert(on, id, envelope);
       on.update(
           "UPDATE waits SET messages = messages + ?, bytes = bytes + ?, newest = max(newest, ?)"
@@ -60,8 +60,8 @@ public final class WaitingTable {
     });
   }
 
-  private long begin(IndexConnection on, StreamKey key, long now) throws SQLException {
-    streams++;
+  private long begin(IndexConnection on, StrandKey key, long now) throws SQLException {
+    strands++;
     return on.number(
         "INSERT INTO waits VALUES (NULL, ?1, ?2, 0, ?3, ?4, 0, 0, 0, ?3, ?5) RETURNING id",
         key.origin().hex(),
@@ -79,7 +79,7 @@ public final class WaitingTable {
           envelope.count(),
           envelope.row().sizeBytes(),
           wait.id());
-      streams -=
+      strands -=
           on.update(
               "DELETE FROM waits WHERE id = ?1"
                   + " AND NOT EXISTS (SELECT 1 FROM waiting WHERE wait = ?1)",
@@ -92,10 +92,10 @@ public final class WaitingTable {
     deleteWaits("origin = ? AND listing LIKE '?%'", key.hex());
   }
 
-  /** Removes what one stream has waiting. */
-  public void forget(StreamKey stream) throws StoreException {
+  /** Removes what one strand has waiting. */
+  public void forget(StrandKey strand) throws StoreException {
     deleteWaits(
-        "origin = ? AND listing = ?", stream.origin().hex(), MessageSelection.listing(stream));
+        "origin = ? AND listing = ?", strand.origin().hex(), MessageSelection.listing(strand));
   }
 
   private void deleteWaits(String condition, Object... values) throws StoreException {
@@ -125,7 +125,7 @@ public final class WaitingTable {
   public VerifiedEnvelope oldest(Wait wait) throws StoreException {
     return file.query(on ->
         WaitingRows.first(on, "WHERE wait = ? ORDER BY clock_setbacks, time LIMIT 1", wait.id())
-            .filter(envelope -> envelope.stream().equals(wait.stream()))
+            .filter(envelope -> envelope.strand().equals(wait.strand()))
             .orElseThrow());
   }
 
@@ -147,9 +147,9 @@ public final class WaitingTable {
         : file.query(on -> WaitingRows.first(on, clauses, values));
   }
 
-  // Streams.
+  // Strands.
 
-  public Optional<Wait> of(StreamKey key) throws StoreException {
+  public Optional<Wait> of(StrandKey key) throws StoreException {
     List<Wait> found =
         waits(
             "WHERE origin = ? AND listing = ?", key.origin().hex(), MessageSelection.listing(key));
@@ -169,19 +169,19 @@ public final class WaitingTable {
     return waits("WHERE " + selection.condition() + " ORDER BY progress_at LIMIT ?", max);
   }
 
-  /** The stream with the most waiting bytes. There must be one. */
+  /** The strand with the most waiting bytes. There must be one. */
   public Wait heaviest() throws StoreException {
     return waits("ORDER BY bytes DESC LIMIT 1").getFirst();
   }
 
   private List<Wait> waits(String clauses, Object... values) throws StoreException {
-    return streams == 0
+    return strands == 0
         ? List.of()
         : file.query(on ->
             on.rows("SELECT * FROM waits " + clauses, values).stream().map(Wait::of).toList());
   }
 
-  /** An envelope of the stream has arrived in order. That is progress if a later one waits. */
+  /** An envelope of the strand has arrived in order. That is progress if a later one waits. */
   public void onArrived(Wait wait, VerifiedEnvelope envelope) throws StoreException {
     Uptime now = envelope.verifiedAt();
     if (wait.progressAt() < now.runningMillis()) {
@@ -218,7 +218,7 @@ public final class WaitingTable {
   }
 
   private void update(String clauses, Object... values) throws StoreException {
-    if (streams > 0) {
+    if (strands > 0) {
       file.write(on -> on.update("UPDATE waits " + clauses, values));
     }
   }

@@ -10,7 +10,7 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeVerifier;
 import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import dev.sorcha.peer.node.topics.order.Uptime;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.LinkedHashMap;
@@ -54,9 +54,9 @@ public final class EnvelopeCheck {
         ahead.containsKey(row.id()) ? ahead.remove(row.id()) : checkSignature(row, body);
     return signed.map(it -> {
       Origin origin = context.origins().apply(it.key()).in(it.header().topic());
-      var stream = new StreamKey(origin.id(), it.header().topic(), origin.isTrusted());
+      var strand = new StrandKey(origin.id(), it.header().topic(), origin.isTrusted());
       return new VerifiedEnvelope(
-          row, it.identity(), stream, it.key(), origin.generation(), it.header(), it.count(), now);
+          row, it.identity(), strand, it.key(), origin.generation(), it.header(), it.count(), now);
     });
   }
 

@@ -14,7 +14,7 @@ import dev.sorcha.peer.node.topics.ordering.MessageOrder;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Verifies each envelope that the scan finds, and offers it to the order of its stream. */
+/** Verifies each envelope that the scan finds, and offers it to the order of its strand. */
 record EnvelopeIntake(
     IndexRun.Shared shared,
     IndexTables tables,
@@ -56,7 +56,7 @@ record EnvelopeIntake(
     if (envelope.isPresent()) {
       Origin signer = shared.context().origins().apply(envelope.get().key());
       if (signer.isReplaced()) {
-        tables.streams().noteReplaced(envelope.get().stream(), signer);
+        tables.strands().noteReplaced(envelope.get().strand(), signer);
       }
       long last = tables.entries().last();
       long changes = shared.file().changeCount();

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.topics.indexing;
 
 import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
-import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.StrandTable;
 
 /** The limits of the index that tests make small. */
-public record IndexLimits(int maxStreams, long maxCopiedBytes) {
+public record IndexLimits(int maxStrands, long maxCopiedBytes) {
   public static final IndexLimits DEFAULT =
-      new IndexLimits(StreamTable.MAX_STREAMS, EnvelopeCopies.MAX_BYTES);
+      new IndexLimits(StrandTable.MAX_STRANDS, EnvelopeCopies.MAX_BYTES);
 }

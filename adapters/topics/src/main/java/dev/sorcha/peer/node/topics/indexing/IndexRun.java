@@ -17,14 +17,14 @@ import dev.sorcha.peer.node.topics.index.IndexWriter;
 import dev.sorcha.peer.node.topics.index.KeyBackfill;
 import dev.sorcha.peer.node.topics.index.LeafRows;
 import dev.sorcha.peer.node.topics.index.PostingBackfill;
-import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.StrandTable;
 import dev.sorcha.peer.node.topics.index.TopicIndex;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
 import dev.sorcha.peer.node.topics.leaves.FloodWatch;
 import dev.sorcha.peer.node.topics.leaves.HintListing;
 import dev.sorcha.peer.node.topics.leaves.LeafAnswers;
 import dev.sorcha.peer.node.topics.leaves.LeafReaders;
-import dev.sorcha.peer.node.topics.leaves.StreamComparison;
+import dev.sorcha.peer.node.topics.leaves.StrandComparison;
 import dev.sorcha.peer.node.topics.ordering.HoleJudge;
 import dev.sorcha.peer.node.topics.ordering.MessageOrder;
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class IndexRun {
         new IndexTables(
             new IndexWriter(
                 file, shared.index(), context.origins(), start.assigned(), followsError),
-            new StreamTable(file, limits.maxStreams()),
+            new StrandTable(file, limits.maxStrands()),
             new WaitingTable(file),
             new EnvelopeCopies(file, limits.maxCopiedBytes()));
     order = new MessageOrder(tables, store, shared.counter(), this::knownSince);
@@ -131,8 +131,8 @@ public final class IndexRun {
     cursors = new CursorRebuild(shared, progress, order, judge, tables.entries());
     leafRows = new LeafRows(file, shared.index());
     var comparison =
-        new StreamComparison(
-            context, tables.streams(), leafRows, shared.leaves(), progress.knownSince());
+        new StrandComparison(
+            context, tables.strands(), leafRows, shared.leaves(), progress.knownSince());
     leaves =
         new LeafAnswers(context, shared.index(), tables, leafRows, shared.leaves(), comparison);
     hints =
@@ -238,7 +238,7 @@ public final class IndexRun {
     floods.onTick(tables.entries().totals().byOrigin());
     if (!order.mayHaveReady()) {
       long now = context.nanos().getAsLong();
-      shared.leaves().unrecovered().review(tables.streams(), scanner.cursor(), now);
+      shared.leaves().unrecovered().review(tables.strands(), scanner.cursor(), now);
     }
   }
 

@@ -107,7 +107,7 @@ final class IndexSaver {
     flush = Optional.empty();
     if (!hasFlushFailed) {
       flushedThrough = flushingThrough;
-      tables.streams().writeChanges();
+      tables.strands().writeChanges();
       boolean hasChanges = file.hasChanges();
       if (hasChanges || !saved.equals(Optional.of(progress))) {
         file.commit(progress);

@@ -9,10 +9,10 @@ import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.index.IndexInvariant;
 import dev.sorcha.peer.node.topics.index.IndexScrub;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
-import dev.sorcha.peer.node.topics.index.StreamTable;
-import dev.sorcha.peer.node.topics.order.OriginStream;
-import dev.sorcha.peer.node.topics.order.StreamKey;
-import dev.sorcha.peer.node.topics.ordering.WaitingStream;
+import dev.sorcha.peer.node.topics.index.StrandTable;
+import dev.sorcha.peer.node.topics.order.OriginStrand;
+import dev.sorcha.peer.node.topics.order.StrandKey;
+import dev.sorcha.peer.node.topics.ordering.WaitingStrand;
 import dev.sorcha.peer.node.worker.Worker;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,13 +64,13 @@ public final class Indexer implements Worker {
 
   private @Nullable IndexRun run;
 
-  /** The streams of the run, once it has caught up. */
-  private volatile @Nullable StreamTable streams;
+  /** The strands of the run, once it has caught up. */
+  private volatile @Nullable StrandTable strands;
 
   private IndexScrub scrub = new IndexScrub();
   private long scrubAt;
   private long tickedAt;
-  private List<WaitingStream> stalled = List.of();
+  private List<WaitingStrand> stalled = List.of();
   private String damage = "";
   private String problem = "";
   private volatile TopicStatus status = new TopicStatus(0, 0, List.of(), 0, 0, false, "", "");
@@ -124,7 +124,7 @@ public final class Indexer implements Worker {
 
   private IndexRun open() throws StoreException, IOException {
     run = null;
-    streams = null;
+    strands = null;
     damage = shared.file().isDamaged() ? shared.file().damage() : damage;
     shared.file().abandon();
     run = new IndexRun(shared, limits, opened.isDone());
@@ -154,13 +154,13 @@ public final class Indexer implements Worker {
     }
     boolean hasMore = current.work(isTick);
     if (current.hasCaughtUp()) {
-      streams = current.tables.streams();
+      strands = current.tables.strands();
       caughtUp.complete(null);
     }
     if (isTick) {
       stalled =
           current.judge.longest(new MessageSelection(TopicFilter.ALL, false), MAX_STALLED).stream()
-              .filter(stream -> stream.stalledFor().compareTo(STALL) >= 0)
+              .filter(strand -> strand.stalledFor().compareTo(STALL) >= 0)
               .toList();
       origins = new OriginSurvey(shared.context(), current.tables, limits).take();
       if (now - scrubAt >= 0 && !scrub.step(shared.file())) {
@@ -200,9 +200,9 @@ public final class Indexer implements Worker {
     status =
         new TopicStatus(
             run == null ? status.waiting() : run.tables.waiting().envelopes(),
-            run == null ? status.waitingStreams() : run.tables.waiting().streams(),
+            run == null ? status.waitingStrands() : run.tables.waiting().strands(),
             stalled,
-            run == null ? status.streams() : run.tables.streams().size(),
+            run == null ? status.strands() : run.tables.strands().size(),
             shared.check().invalid(),
             shared.file().isDamaged() || (run != null && run.isRebuilding()),
             damage,
@@ -247,12 +247,12 @@ public final class Indexer implements Worker {
   }
 
   /** The last message of this member in a topic. It may read the disk. */
-  public OriginStream.Head ownHead(String topic) throws StoreException {
-    StreamTable table = streams;
+  public OriginStrand.Head ownHead(String topic) throws StoreException {
+    StrandTable table = strands;
     if (table == null || shared.file().hasFailed()) {
       throw new StoreException("the topic index is being rebuilt; try again");
     }
-    return table.read(new StreamKey(shared.context().ownId(), topic, true), OriginStream::head);
+    return table.read(new StrandKey(shared.context().ownId(), topic, true), OriginStrand::head);
   }
 
   /** The origins that stood out at the last tick. */

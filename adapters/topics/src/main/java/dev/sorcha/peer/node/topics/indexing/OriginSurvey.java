@@ -21,7 +21,7 @@ record OriginSurvey(TopicContext context, IndexTables tables, IndexLimits limits
     OriginTotals totals = tables.entries().totals();
     totals.countEarlier(ENTRIES_PER_TICK);
     Map<PeerId, OriginTotals.Total> all = totals.byOrigin();
-    return new OriginFacts(retention(all), streams());
+    return new OriginFacts(retention(all), strands());
   }
 
   private Optional<OriginFacts.Share> retention(Map<PeerId, OriginTotals.Total> all) {
@@ -37,13 +37,13 @@ record OriginSurvey(TopicContext context, IndexTables tables, IndexLimits limits
   }
 
   /** A table that is at most half full causes no finding, and is not worth a query. */
-  private Optional<OriginFacts.Share> streams() throws StoreException {
-    return tables.streams().size() <= limits.maxStreams() / 2
+  private Optional<OriginFacts.Share> strands() throws StoreException {
+    return tables.strands().size() <= limits.maxStrands() / 2
         ? Optional.empty()
         : tables
-            .streams()
+            .strands()
             .heaviestOrigin()
-            .map(it -> share(it.getKey(), (double) it.getValue() / limits.maxStreams()));
+            .map(it -> share(it.getKey(), (double) it.getValue() / limits.maxStrands()));
   }
 
   private OriginFacts.Share share(PeerId id, double share) {

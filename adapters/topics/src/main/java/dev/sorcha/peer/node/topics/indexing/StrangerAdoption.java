@@ -6,9 +6,9 @@ import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.IndexTables;
-import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.StrandTable;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class StrangerAdoption {
   private final EnvelopeScanner scanner;
   private final GapNotices notices;
 
-  /** The rights with which the strangers' streams of each leaf were last compared. */
+  /** The rights with which the strangers' strands of each leaf were last compared. */
   private final Map<PeerId, LeafRights> comparedRights = new HashMap<>();
 
   private String lastStranger = "";
@@ -35,9 +35,9 @@ final class StrangerAdoption {
   }
 
   void onTick() throws StoreException {
-    var strangers = tables.streams().strangersAfter(lastStranger, STRANGERS_PER_TICK);
+    var strangers = tables.strands().strangersAfter(lastStranger, STRANGERS_PER_TICK);
     lastStranger = strangers.size() < STRANGERS_PER_TICK ? "" : strangers.getLast().key().hex();
-    for (StreamTable.Stranger stranger : strangers) {
+    for (StrandTable.Stranger stranger : strangers) {
       if (forgetAdmitted(stranger.key())) {
         scanner.rewind(stranger.firstSequence() - 1);
         notices.onAdopting();
@@ -48,7 +48,7 @@ final class StrangerAdoption {
     }
   }
 
-  /** Forgets a stranger's streams in the topics that are now its own. Returns whether any are. */
+  /** Forgets a stranger's strands in the topics that are now its own. Returns whether any are. */
   private boolean forgetAdmitted(PeerId key) throws StoreException {
     Origin origin = context.origins().apply(key);
     if (!origin.isTrusted()) {
@@ -59,19 +59,19 @@ final class StrangerAdoption {
       if (rights.equals(comparedRights.put(key, rights))) {
         return false;
       }
-      List<StreamKey> all = tables.streams().ofStranger(key);
-      List<StreamKey> granted =
+      List<StrandKey> all = tables.strands().ofStranger(key);
+      List<StrandKey> granted =
           all.stream().filter(it -> rights.mayHavePublished(it.topic())).toList();
       if (granted.size() < all.size()) {
-        for (StreamKey stream : granted) {
-          tables.waiting().forget(stream);
-          tables.streams().forget(stream);
+        for (StrandKey strand : granted) {
+          tables.waiting().forget(strand);
+          tables.strands().forget(strand);
         }
         return !granted.isEmpty();
       }
     }
     tables.waiting().forgetStranger(key);
-    tables.streams().forgetStranger(key);
+    tables.strands().forgetStranger(key);
     return true;
   }
 }

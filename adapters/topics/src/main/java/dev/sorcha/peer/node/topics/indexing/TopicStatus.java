@@ -1,15 +1,15 @@
 package dev.sorcha.peer.node.topics.indexing;
 
-import dev.sorcha.peer.node.topics.ordering.WaitingStream;
+import dev.sorcha.peer.node.topics.ordering.WaitingStrand;
 import java.util.List;
 
 /**
  * The state of the topic index.
  *
  * @param waiting the envelopes that wait for earlier ones
- * @param waitingStreams the pairs of origin and topic to which they belong
+ * @param waitingStrands the pairs of origin and topic to which they belong
  * @param stalled the first few of those that have made no progress for a minute
- * @param streams the pairs of origin and topic whose order is tracked
+ * @param strands the pairs of origin and topic whose order is tracked
  * @param invalid the transactions since the start that began like an envelope but were none
  * @param isRebuilding whether a lost or damaged index is being built again from the log
  * @param damage why the index had to be rebuilt since the start; empty if it was not damaged
@@ -17,9 +17,9 @@ import java.util.List;
  */
 public record TopicStatus(
     int waiting,
-    int waitingStreams,
-    List<WaitingStream> stalled,
-    int streams,
+    int waitingStrands,
+    List<WaitingStrand> stalled,
+    int strands,
     long invalid,
     boolean isRebuilding,
     String damage,

@@ -38,7 +38,7 @@ public final class LeafAnswers {
   private final LeafRows rows;
   private final LeafReaders readers;
   private final LeafListing listing;
-  private final StreamComparison comparison;
+  private final StrandComparison comparison;
 
   public LeafAnswers(
       TopicContext context,
@@ -46,7 +46,7 @@ public final class LeafAnswers {
       IndexTables tables,
       LeafRows rows,
       LeafReaders readers,
-      StreamComparison comparison)
+      StrandComparison comparison)
       throws StoreException {
     this.context = context;
     this.index = index;
@@ -75,8 +75,8 @@ public final class LeafAnswers {
         }
         yield new Input.ListedForLeaf(list, Optional.of(page));
       }
-      case Effect.CompareStreams(var leaf, var peer, var task) ->
-          new Input.StreamsCompared(
+      case Effect.CompareStrands(var leaf, var peer, var task) ->
+          new Input.StrandsCompared(
               peer, Optional.of(comparison.perform(task, leaf, rights.get())));
       case Effect.LookUpForLeaf lookUp -> {
         List<Announcement> found = permitted(lookUp, rights.get());
@@ -139,8 +139,8 @@ public final class LeafAnswers {
         if (stored.isEmpty() && inLog.contains(id)) {
           waitingOf(id)
               .filter(it ->
-                  it.stream().origin().equals(member)
-                      || (it.stream().isTrusted() && rights.mayReceive(it.stream().topic())))
+                  it.strand().origin().equals(member)
+                      || (it.strand().isTrusted() && rights.mayReceive(it.strand().topic())))
               .ifPresent(it -> found.put(id, new Announcement(id, it.row().sizeBytes())));
         }
       }
@@ -189,7 +189,7 @@ public final class LeafAnswers {
     return waitingOf(id)
         .map(it ->
             new Input.OriginsFound.Entry(
-                new Announcement(id, it.row().sizeBytes()), it.stream().origin()));
+                new Announcement(id, it.row().sizeBytes()), it.strand().origin()));
   }
 
   private Optional<VerifiedEnvelope> waitingOf(TxId id) throws StoreException {

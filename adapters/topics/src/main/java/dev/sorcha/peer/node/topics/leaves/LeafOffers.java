@@ -8,28 +8,28 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.LeafRows;
-import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.StrandTable;
 import dev.sorcha.peer.node.topics.order.RecoveryRule;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers a hub's questions about this leaf's streams, on the indexer's thread. */
+/** Answers a hub's questions about this leaf's strands, on the indexer's thread. */
 final class LeafOffers {
 
   /** The entries that one answer examines, which takes some tens of milliseconds. */
   private static final int MAX_EXAMINED = 8_192;
 
   private final TopicContext context;
-  private final StreamTable streams;
+  private final StrandTable strands;
   private final LeafRows rows;
   private final LeafReaders readers;
 
-  LeafOffers(TopicContext context, StreamTable streams, LeafRows rows, LeafReaders readers) {
+  LeafOffers(TopicContext context, StrandTable strands, LeafRows rows, LeafReaders readers) {
     this.context = context;
-    this.streams = streams;
+    this.strands = strands;
     this.rows = rows;
     this.readers = readers;
   }
@@ -38,19 +38,19 @@ final class LeafOffers {
     if (question.origin().isEmpty()) {
       return ownEnds(question);
     }
-    var page = ReceivedPage.of(streams, question.origin().get(), question.afterTopic(), rights);
+    var page = ReceivedPage.of(strands, question.origin().get(), question.afterTopic(), rights);
     List<Comparison.End> ends = new ArrayList<>();
-    for (StreamKey key : page.streams()) {
-      ends.addAll(streams.read(key, stream -> RecoveryRule.endsOf(key.topic(), stream)));
+    for (StrandKey key : page.strands()) {
+      ends.addAll(strands.read(key, strand -> RecoveryRule.endsOf(key.topic(), strand)));
     }
     return new Comparison.Ends(unlessKnown(ends, question), page.nextAfter());
   }
 
   private Comparison.Ends ownEnds(Comparison.AskEnds question) throws StoreException {
     List<Comparison.End> ends = new ArrayList<>();
-    for (StreamKey key :
-        streams.ofMember(context.ownId(), question.afterTopic(), Comparison.MAX_STREAMS)) {
-      ends.add(streams.read(key, stream -> RecoveryRule.endOf(key.topic(), stream)));
+    for (StrandKey key :
+        strands.ofMember(context.ownId(), question.afterTopic(), Comparison.MAX_STREAMS)) {
+      ends.add(strands.read(key, strand -> RecoveryRule.endOf(key.topic(), strand)));
     }
     return ends.size() < Comparison.MAX_STREAMS
         ? new Comparison.Ends(unlessKnown(ends, question), "", Optional.of(storedFullMembers()))
@@ -64,7 +64,7 @@ final class LeafOffers {
 
   private List<PeerId> storedFullMembers() throws StoreException {
     List<PeerId> found = new ArrayList<>();
-    for (PeerId member : streams.members()) {
+    for (PeerId member : strands.members()) {
       if (found.size() < Comparison.MAX_ORIGINS
           && !member.equals(context.ownId())
           && context.origins().apply(member).leaf().isEmpty()
@@ -77,16 +77,16 @@ final class LeafOffers {
 
   Comparison.Offer offer(Comparison.AskOffer question) throws StoreException {
     Comparison.Lack lack = question.lack();
-    StreamKey stream =
-        new StreamKey(question.origin().orElse(context.ownId()), lack.end().topic(), true);
-    long after = question.after() == 0 ? startOf(stream, lack) : question.after();
+    StrandKey strand =
+        new StrandKey(question.origin().orElse(context.ownId()), lack.end().topic(), true);
+    long after = question.after() == 0 ? startOf(strand, lack) : question.after();
     Instant now = context.wallClock().instant();
     long oldest =
         question.limit().map(it -> it.oldestAt(now).toEpochMilli()).orElse(Long.MIN_VALUE);
     SlowPeriods slow = readers.slowPeriods();
     List<Announcement> offered = new ArrayList<>();
     for (int examined = 0; examined < MAX_EXAMINED; examined += Comparison.MAX_OFFERED) {
-      List<IndexEntry> entries = rows.ofStream(stream, after, Comparison.MAX_OFFERED);
+      List<IndexEntry> entries = rows.ofStrand(strand, after, Comparison.MAX_OFFERED);
       for (IndexEntry entry : entries) {
         if (offered.size() == Comparison.MAX_OFFERED) {
           return new Comparison.Offer(offered, after);
@@ -110,13 +110,13 @@ final class LeafOffers {
    * The hub has forgotten the epochs before the oldest that it names. If this leaf has pruned that
    * one, it has pruned those too, and all that is left may be lacking.
    */
-  private long startOf(StreamKey stream, Comparison.Lack lack) throws StoreException {
+  private long startOf(StrandKey strand, Comparison.Lack lack) throws StoreException {
     List<Long> epochs = lack.unwanted().stream().map(Comparison.Range::epoch).toList();
     if (lack.fromStart()
         || epochs.isEmpty()
-        || rows.beforeEpochs(stream, epochs.subList(0, 1)) == 0) {
+        || rows.beforeEpochs(strand, epochs.subList(0, 1)) == 0) {
       return 0;
     }
-    return rows.beforeEpochs(stream, epochs);
+    return rows.beforeEpochs(strand, epochs);
   }
 }

@@ -47,7 +47,7 @@ public final class LeafReaders {
   private final Set<PeerId> listedBeforeGrant = new LinkedHashSet<>();
 
   private final RebuildEvidence evidence = new RebuildEvidence();
-  private final UnrecoveredStreams unrecovered = new UnrecoveredStreams();
+  private final UnrecoveredStrands unrecovered = new UnrecoveredStrands();
   private long checkedThrough;
 
   public LeafReaders() {}
@@ -112,7 +112,7 @@ public final class LeafReaders {
   }
 
   /** What these leaves have published and could not supply again. */
-  public UnrecoveredStreams unrecovered() {
+  public UnrecoveredStrands unrecovered() {
     return unrecovered;
   }
 

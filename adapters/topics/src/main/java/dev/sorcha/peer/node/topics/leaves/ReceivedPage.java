@@ -4,26 +4,26 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.topics.index.StreamTable;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.index.StrandTable;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One page of a member's streams in the topics that a leaf receives.
+ * One page of a member's strands in the topics that a leaf receives.
  *
  * @param nextAfter the topic after which the next page begins; empty on the last page
  */
-record ReceivedPage(List<StreamKey> streams, String nextAfter) {
+record ReceivedPage(List<StrandKey> strands, String nextAfter) {
 
-  /** The streams that one page examines, which takes some milliseconds. */
+  /** The strands that one page examines, which takes some milliseconds. */
   private static final int MAX_EXAMINED = 4_096;
 
-  static ReceivedPage of(StreamTable table, PeerId origin, String afterTopic, LeafRights rights)
+  static ReceivedPage of(StrandTable table, PeerId origin, String afterTopic, LeafRights rights)
       throws StoreException {
-    List<StreamKey> examined = table.ofMember(origin, afterTopic, MAX_EXAMINED);
-    List<StreamKey> received = new ArrayList<>();
-    for (StreamKey key : examined) {
+    List<StrandKey> examined = table.ofMember(origin, afterTopic, MAX_EXAMINED);
+    List<StrandKey> received = new ArrayList<>();
+    for (StrandKey key : examined) {
       if (rights.mayReceive(key.topic())) {
         received.add(key);
       }

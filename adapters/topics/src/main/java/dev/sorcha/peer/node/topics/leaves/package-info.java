@@ -1,5 +1,5 @@
 /**
- * Presents each leaf's part of the index to it as a log, and compares a leaf's streams. {@code
+ * Presents each leaf's part of the index to it as a log, and compares a leaf's strands. {@code
  * LeafAnswers} is the entry point.
  */
 @NullMarked

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The delivered numbers of one epoch of a stream. */
+/** The delivered numbers of one epoch of a strand. */
 final class Epoch {
 
   /** Beyond this number, the oldest holes merge. A replay in between is then late, not reused. */

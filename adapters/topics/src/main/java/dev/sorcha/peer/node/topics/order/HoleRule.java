@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Decides whether the first hole of a stream is given up. An origin's numbers have no holes, so a
+ * Decides whether the first hole of a strand is given up. An origin's numbers have no holes, so a
  * message is on its way unless somebody knows better. The caller has indexed what the log has.
  */
 public final class HoleRule {
@@ -12,16 +12,16 @@ public final class HoleRule {
   /** The wait where nobody can be asked. Only time counts in which messages could have arrived. */
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The same for the beginning of a stream that predates this node. */
+  /** The same for the beginning of a strand that predates this node. */
   public static final Duration PREDATING_TIMEOUT = Duration.ofSeconds(5);
 
   /** What is known about the hole, and about the envelope that waits behind it. */
   public enum Fact {
-    /** A neighbour has said that it delivered the stream beyond the hole. */
+    /** A neighbour has said that it delivered the strand beyond the hole. */
     PASSED_BY_NEIGHBOUR,
     /** The linked logs were read after the question, and what they had is indexed. */
     LOGS_READ,
-    /** The stream is this node's own, or its origin was removed. */
+    /** The strand is this node's own, or its origin was removed. */
     NO_ORIGIN,
     /** The hole predates this node, which has yet to fetch the history of an archive. */
     AWAITS_ARCHIVE,
@@ -31,7 +31,7 @@ public final class HoleRule {
     NO_ROOM,
     RELEASED_BY_OPERATOR,
     MAX_WAIT_OVER,
-    /** It is the oldest stored envelope of a stream whose past was lost with an earlier index. */
+    /** It is the oldest stored envelope of a strand whose past was lost with an earlier index. */
     OLDEST_AFTER_REBUILD,
     /**
      * This node has published it, and a rebuild has read the whole log without filling the hole.

@@ -7,11 +7,11 @@ import java.util.Locale;
  * Where an envelope stands among those of its origin and topic.
  *
  * @param missing the messages before it that this node has stopped waiting for
- * @param beganEarlier whether it is this node's first of a stream that has older messages
- * @param branch the sequence in the log at which its branch of the stream began; 0 if that is
- *     unknown or it is out of order. Along a branch, each envelope follows all earlier ones
+ * @param beganEarlier whether it is this node's first of a strand that has older messages
+ * @param timeline the sequence in the log at which its timeline of the strand began; 0 if that is
+ *     unknown or it is out of order. Along a timeline, each envelope follows all earlier ones
  */
-public record Placement(Kind kind, List<NumberRange> missing, boolean beganEarlier, long branch) {
+public record Placement(Kind kind, List<NumberRange> missing, boolean beganEarlier, long timeline) {
 
   /** The name is stored in the index. */
   public enum Kind {
@@ -39,8 +39,8 @@ public record Placement(Kind kind, List<NumberRange> missing, boolean beganEarli
     this(kind, missing, false, 0);
   }
 
-  /** The same place for this node's first envelope of a stream that has older messages. */
+  /** The same place for this node's first envelope of a strand that has older messages. */
   public Placement asBegunEarlier() {
-    return new Placement(Kind.NEXT, List.of(), true, branch);
+    return new Placement(Kind.NEXT, List.of(), true, timeline);
   }
 }

@@ -13,12 +13,12 @@ public final class RecoveryRule {
   /**
    * How far back a hub knows what it has had, in Unix milliseconds.
    *
-   * @param streamsSince its index has recorded all of the leaf's messages that it got since then
+   * @param strandsSince its index has recorded all of the leaf's messages that it got since then
    * @param rememberedSince when it got the oldest ID that its log has, or its first start if it has
    *     forgotten none
    * @param hasForgottenIds whether it has forgotten any
    */
-  public record Memory(long streamsSince, long rememberedSince, boolean hasForgottenIds) {
+  public record Memory(long strandsSince, long rememberedSince, boolean hasForgottenIds) {
     private static final Memory COMPLETE = new Memory(0, 0, false);
 
     /** It would recognise every envelope that it has got since then. */
@@ -29,11 +29,11 @@ public final class RecoveryRule {
 
   private RecoveryRule() {}
 
-  public static Comparison.End endOf(String topic, OriginStream stream) {
-    return endOf(topic, stream.head());
+  public static Comparison.End endOf(String topic, OriginStrand strand) {
+    return endOf(topic, strand.head());
   }
 
-  private static Comparison.End endOf(String topic, OriginStream.Head last) {
+  private static Comparison.End endOf(String topic, OriginStrand.Head last) {
     return new Comparison.End(
         topic, last.epoch(), last.number(), last.clockSetbacks(), last.time());
   }
@@ -42,13 +42,13 @@ public final class RecoveryRule {
    * The end of each epoch. A restored origin's next message gives every node the same head, and
    * only the earlier epochs then show who has what it has lost.
    */
-  public static List<Comparison.End> endsOf(String topic, OriginStream stream) {
-    return stream.ends().stream().map(last -> endOf(topic, last)).toList();
+  public static List<Comparison.End> endsOf(String topic, OriginStrand strand) {
+    return strand.ends().stream().map(last -> endOf(topic, last)).toList();
   }
 
   /** Whether this node has delivered the message at another node's end. */
-  public static boolean hasDelivered(OriginStream stream, Comparison.End end) {
-    return stream.settledAfterOffer().stream()
+  public static boolean hasDelivered(OriginStrand strand, Comparison.End end) {
+    return strand.settledAfterOffer().stream()
         .anyMatch(it ->
             it.epoch() == end.epoch() && it.first() <= end.number() && end.number() <= it.last());
   }
@@ -59,7 +59,7 @@ public final class RecoveryRule {
    *
    * @param obsoleteBefore the signed time of that one. It says nothing across a clock's setback
    */
-  public static boolean hasReached(OriginStream own, Comparison.End end, long obsoleteBefore) {
+  public static boolean hasReached(OriginStrand own, Comparison.End end, long obsoleteBefore) {
     return hasDelivered(own, end)
         || (end.time() < obsoleteBefore && end.clockSetbacks() <= own.head().clockSetbacks());
   }
@@ -72,52 +72,52 @@ public final class RecoveryRule {
   }
 
   /** Whether a hub may lack messages before its head. */
-  public static boolean hasGivenUp(OriginStream stream) {
-    return stream.settled().stream().anyMatch(it -> it.first() > 1);
+  public static boolean hasGivenUp(OriginStrand strand) {
+    return strand.settled().stream().anyMatch(it -> it.first() > 1);
   }
 
-  /** Compares a hub's stream with the leaf's end. */
+  /** Compares a hub's strand with the leaf's end. */
   public static Optional<Comparison.Lack> lackOf(
-      OriginStream stream, Comparison.Target target, Memory memory) {
-    return lackOf(stream, stream.settled(), target, memory);
+      OriginStrand strand, Comparison.Target target, Memory memory) {
+    return lackOf(strand, strand.settled(), target, memory);
   }
 
   /**
-   * Compares a hub's stream with the {@linkplain #endsOf ends} of one that a leaf has received. One
+   * Compares a hub's strand with the {@linkplain #endsOf ends} of one that a leaf has received. One
    * offer covers all epochs, so the first lack stands for all.
    */
   public static Optional<Comparison.Lack> lackOfReceived(
-      OriginStream stream, List<Comparison.Target> targets, Memory memory) {
-    if (stream.isEmpty()) {
-      return lackOf(stream, targets.getLast(), memory);
+      OriginStrand strand, List<Comparison.Target> targets, Memory memory) {
+    if (strand.isEmpty()) {
+      return lackOf(strand, targets.getLast(), memory);
     }
-    List<NumberRange> settled = stream.settledAfterOffer();
+    List<NumberRange> settled = strand.settledAfterOffer();
     for (Comparison.Target target : targets) {
       Comparison.End end = target.end();
-      // An origin that was restored to before its stream began follows none of its lost epochs.
-      if (stream.passedThrough(end.epoch()).isEmpty()
-          && stream.hasPassed(end.clockSetbacks(), end.time())
-          && stream.remembersAllEpochs()
-          && end.time() >= memory.streamsSince()) {
+      // An origin that was restored to before its strand began follows none of its lost epochs.
+      if (strand.passedThrough(end.epoch()).isEmpty()
+          && strand.hasPassed(end.clockSetbacks(), end.time())
+          && strand.remembersAllEpochs()
+          && end.time() >= memory.strandsSince()) {
         List<Comparison.Range> unwanted =
             settled.stream()
                 .map(it -> new Comparison.Range(it.epoch(), it.first(), it.last()))
                 .toList();
-        return Optional.of(new Comparison.Lack(end, unwanted, true, memory.streamsSince()));
+        return Optional.of(new Comparison.Lack(end, unwanted, true, memory.strandsSince()));
       }
     }
-    return targets.stream().flatMap(it -> lackOf(stream, settled, it, memory).stream()).findFirst();
+    return targets.stream().flatMap(it -> lackOf(strand, settled, it, memory).stream()).findFirst();
   }
 
   private static Optional<Comparison.Lack> lackOf(
-      OriginStream stream, List<NumberRange> settled, Comparison.Target target, Memory memory) {
+      OriginStrand strand, List<NumberRange> settled, Comparison.Target target, Memory memory) {
     Comparison.End end = target.end();
-    if (stream.isEmpty()) {
+    if (strand.isEmpty()) {
       return lackOfUnknown(end, target.passedByMembers(), memory);
     }
     // A restored leaf may end in an epoch that the hub has had and forgotten.
-    if (stream.passedThrough(end.epoch()).isEmpty()
-        && stream.hasPassed(end.clockSetbacks(), end.time())) {
+    if (strand.passedThrough(end.epoch()).isEmpty()
+        && strand.hasPassed(end.clockSetbacks(), end.time())) {
       return Optional.empty();
     }
     // Newer messages must not change the result, because the hub waits until it stays the same.
@@ -142,20 +142,20 @@ public final class RecoveryRule {
                 .dropWhile(it -> it.first() > it.last())
                 .skip(1)
                 .anyMatch(it -> it.first() > 1);
-    long latest = lacksLater ? stream.endOfFirstEpoch() : Long.MAX_VALUE;
+    long latest = lacksLater ? strand.endOfFirstEpoch() : Long.MAX_VALUE;
     return Optional.of(
-        switch (stream.beginning()) {
+        switch (strand.beginning()) {
           case SETTLED -> new Comparison.Lack(end, unwanted, false, 0);
           case LOST ->
-              new Comparison.Lack(end, unwanted, true, Math.min(latest, memory.streamsSince()));
+              new Comparison.Lack(end, unwanted, true, Math.min(latest, memory.strandsSince()));
           case UNCONFIRMED ->
               new Comparison.Lack(end, unwanted, true, Math.min(latest, memory.rememberedSince()));
         });
   }
 
-  /** Whether a stream is incomplete although its leaf has supplied what it can. */
-  public static boolean staysIncomplete(OriginStream stream, Comparison.Target target) {
-    return lackOf(stream, stream.settledAfterOffer(), target, Memory.COMPLETE).isPresent();
+  /** Whether a strand is incomplete although its leaf has supplied what it can. */
+  public static boolean staysIncomplete(OriginStrand strand, Comparison.Target target) {
+    return lackOf(strand, strand.settledAfterOffer(), target, Memory.COMPLETE).isPresent();
   }
 
   /**
@@ -166,8 +166,8 @@ public final class RecoveryRule {
       Comparison.End end, long passedByMembers, Memory memory) {
     long notBefore =
         passedByMembers >= end.number()
-            ? memory.streamsSince()
-            : Math.min(memory.streamsSince(), memory.idsSince());
+            ? memory.strandsSince()
+            : Math.min(memory.strandsSince(), memory.idsSince());
     if (end.time() < notBefore) {
       return Optional.empty();
     }
@@ -186,7 +186,7 @@ public final class RecoveryRule {
         && !covers(lack.unwanted(), epoch, firstNumber);
   }
 
-  /** The last message of each lacking range, which stays the same while the stream goes on. */
+  /** The last message of each lacking range, which stays the same while the strand goes on. */
   public static List<NumberRange> lastMessagesOf(Comparison.Lack lack) {
     List<NumberRange> messages = new ArrayList<>();
     lack.unwanted().stream()

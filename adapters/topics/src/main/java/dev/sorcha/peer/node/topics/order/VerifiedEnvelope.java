@@ -16,7 +16,7 @@ import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 public record VerifiedEnvelope(
     Delivery row,
     TxId identity,
-    StreamKey stream,
+    StrandKey strand,
     PeerId key,
     int generation,
     EnvelopeHeader header,

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.topics.ordering;
 
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.node.topics.index.Wait;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import dev.sorcha.peer.node.topics.order.Uptime;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.ArrayList;
@@ -20,18 +20,18 @@ import java.util.concurrent.CompletableFuture;
 final class HoleInquiry {
   private static final long MAX_PAUSE_MILLIS = 30_000;
 
-  /** With many waiting streams the pause grows, so that about ten are asked about each second. */
-  private static final long PAUSE_MILLIS_PER_STREAM = 100;
+  /** With many waiting strands the pause grows, so that about ten are asked about each second. */
+  private static final long PAUSE_MILLIS_PER_STRAND = 100;
 
   /**
-   * What a question and the reads after it have shown about one stream.
+   * What a question and the reads after it have shown about one strand.
    *
    * @param askedAt the end of the log at the question. It says nothing about later envelopes
    * @param passed the highest number of the epoch that a neighbour has delivered or given up
    */
-  record Evidence(StreamMark mark, long askedAt, OptionalLong passed) {
-    StreamKey stream() {
-      return new StreamKey(mark.origin(), mark.topic(), true);
+  record Evidence(StrandMark mark, long askedAt, OptionalLong passed) {
+    StrandKey strand() {
+      return new StrandKey(mark.origin(), mark.topic(), true);
     }
 
     boolean showsPassed(VerifiedEnvelope envelope) {
@@ -54,10 +54,10 @@ final class HoleInquiry {
     this.onAnswered = onAnswered;
   }
 
-  /** Whether a stream is this node's own, or its origin was removed. */
-  boolean hasNoOrigin(StreamKey stream) {
-    return stream.origin().equals(context.ownId())
-        || context.origins().apply(stream.origin()).standing() == Origin.Standing.REMOVED;
+  /** Whether a strand is this node's own, or its origin was removed. */
+  boolean hasNoOrigin(StrandKey strand) {
+    return strand.origin().equals(context.ownId())
+        || context.origins().apply(strand.origin()).standing() == Origin.Standing.REMOVED;
   }
 
   /** The time until a wait is looked at again, if nothing happens. */
@@ -65,29 +65,29 @@ final class HoleInquiry {
     return Math.clamp(
         (now.runningMillis() - wait.progressAt()) / 4,
         WaitingTable.FIRST_QUESTION_MILLIS,
-        Math.max(MAX_PAUSE_MILLIS, PAUSE_MILLIS_PER_STREAM * waiting.streams()));
+        Math.max(MAX_PAUSE_MILLIS, PAUSE_MILLIS_PER_STRAND * waiting.strands()));
   }
 
-  /** Asks about the streams that are due, unless a question is open. */
+  /** Asks about the strands that are due, unless a question is open. */
   void ask(Uptime now) throws StoreException {
     if (open.isPresent()) {
       return;
     }
-    List<StreamMark> marks = new ArrayList<>();
+    List<StrandMark> marks = new ArrayList<>();
     boolean alwaysReads = false;
-    for (Wait wait : waiting.dueForQuestion(now, StreamMark.MAX_PER_QUESTION)) {
+    for (Wait wait : waiting.dueForQuestion(now, StrandMark.MAX_PER_QUESTION)) {
       waiting.planQuestion(wait, now.runningMillis() + pauseMillis(wait, now));
-      if (wait.stream().isTrusted()) {
+      if (wait.strand().isTrusted()) {
         EnvelopeHeader first = order.firstOf(wait).header();
         marks.add(
-            new StreamMark(
-                wait.stream().origin(),
+            new StrandMark(
+                wait.strand().origin(),
                 first.topic(),
                 first.epoch(),
                 first.clockSetbacks(),
                 first.time(),
                 first.firstNumber()));
-        alwaysReads |= hasNoOrigin(wait.stream());
+        alwaysReads |= hasNoOrigin(wait.strand());
       }
     }
     if (!marks.isEmpty()) {
@@ -96,7 +96,7 @@ final class HoleInquiry {
     }
   }
 
-  private CompletableFuture<List<Evidence>> send(List<StreamMark> marks, boolean alwaysReads) {
+  private CompletableFuture<List<Evidence>> send(List<StrandMark> marks, boolean alwaysReads) {
     long askedAt = context.store().lastSequence();
     return context
         .neighbours()

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gathers the facts about the first hole of each waiting stream, and lets {@link HoleRule} decide.
+ * Gathers the facts about the first hole of each waiting strand, and lets {@link HoleRule} decide.
  *
  * <p>It judges only after the log has been indexed up to where it ended when the facts were taken,
  * so an envelope on this disk is never missing. Its cost follows the waits that are due.
@@ -39,8 +39,8 @@ public final class HoleJudge {
   /** A pause of the process is no time in which anything could have arrived. */
   private static final long MAX_TICK_MILLIS = 2_000;
 
-  /** Many waiting streams are reviewed less often, so that their backlog gets the time. */
-  private static final long REVIEW_PAUSE_MILLIS_PER_STREAM = 10;
+  /** Many waiting strands are reviewed less often, so that their backlog gets the time. */
+  private static final long REVIEW_PAUSE_MILLIS_PER_STRAND = 10;
 
   private final TopicContext context;
   private final IndexTables tables;
@@ -106,7 +106,7 @@ public final class HoleJudge {
       // A rebuild takes time, and what arrives meanwhile may close its holes.
       planRound();
     }
-    if (waiting.streams() == 0) {
+    if (waiting.strands() == 0) {
       importedThrough = isDue ? importedThrough : 0;
       return;
     }
@@ -161,7 +161,7 @@ public final class HoleJudge {
   /** Judges one hole. What an earlier step has freed must have been delivered. */
   public void step() throws StoreException {
     if (!evidence.isEmpty()) {
-      Optional<Wait> wait = waiting.of(evidence.element().stream());
+      Optional<Wait> wait = waiting.of(evidence.element().strand());
       if (wait.isEmpty() || !judge(wait.get(), Optional.of(evidence.element()), Set.of())) {
         evidence.remove();
       }
@@ -206,12 +206,12 @@ public final class HoleJudge {
     long timerLeft = timerLeft(first, timerFrom);
     note(facts, Fact.PASSED_BY_NEIGHBOUR, shown.filter(it -> it.showsPassed(first)).isPresent());
     note(facts, Fact.LOGS_READ, shown.filter(it -> first.sequence() <= it.askedAt()).isPresent());
-    note(facts, Fact.NO_ORIGIN, inquiry.hasNoOrigin(wait.stream()));
+    note(facts, Fact.NO_ORIGIN, inquiry.hasNoOrigin(wait.strand()));
     note(facts, Fact.AWAITS_ARCHIVE, awaitsArchive(first));
     note(
         facts,
         Fact.IMPORTED_OFFLINE,
-        first.sequence() <= importedThrough && !isLinkedLeaf(wait.stream().origin()));
+        first.sequence() <= importedThrough && !isLinkedLeaf(wait.strand().origin()));
     facts.addAll(given);
     note(facts, Fact.RELEASED_BY_OPERATOR, first.sequence() <= wait.releasedThrough());
     note(facts, Fact.MAX_WAIT_OVER, waitLeft <= 0);
@@ -235,7 +235,7 @@ public final class HoleJudge {
 
   private long reviewPauseMillis(Wait wait) {
     long least =
-        Math.min(REVIEW_PAUSE_MILLIS_PER_STREAM * waiting.streams(), HoleRule.TIMEOUT.toMillis());
+        Math.min(REVIEW_PAUSE_MILLIS_PER_STRAND * waiting.strands(), HoleRule.TIMEOUT.toMillis());
     return Math.max(least, inquiry.pauseMillis(wait, now));
   }
 
@@ -267,21 +267,21 @@ public final class HoleJudge {
 
   /** Whether an envelope is this member's, and was submitted on this node. */
   private boolean isLocal(VerifiedEnvelope envelope) {
-    return envelope.row().from().isEmpty() && envelope.stream().origin().equals(context.ownId());
+    return envelope.row().from().isEmpty() && envelope.strand().origin().equals(context.ownId());
   }
 
   private boolean isOldestAfterRebuild(VerifiedEnvelope first) throws StoreException {
     return first.sequence() <= rebuiltThrough
         && (context.store().firstSequence() > 1 || order.followsEarlierHistory(first))
-        && order.isFirstOfStream(first);
+        && order.isFirstOfStrand(first);
   }
 
   /** Knowledge travels the way that the envelope came, and a node that does not answer ends it. */
   private boolean hasNobodyToAsk(VerifiedEnvelope first) {
-    if (!around.isPrivate() || !first.stream().isTrusted()) {
+    if (!around.isPrivate() || !first.strand().isTrusted()) {
       return true;
     }
-    Boolean originAnswers = answers.get(first.stream().origin());
+    Boolean originAnswers = answers.get(first.strand().origin());
     if (originAnswers != null) {
       return !originAnswers;
     }
@@ -300,23 +300,23 @@ public final class HoleJudge {
     if (from == Wait.NO_TIMER) {
       return Long.MAX_VALUE;
     }
-    boolean predates = order.followsEarlierHistory(first) && order.isFirstOfStream(first);
+    boolean predates = order.followsEarlierHistory(first) && order.isFirstOfStrand(first);
     long start = Math.max(from, first.verifiedAt().upToDateMillis());
     Duration timeout = predates ? HoleRule.PREDATING_TIMEOUT : HoleRule.TIMEOUT;
     return start + timeout.toMillis() - now.upToDateMillis();
   }
 
   /** Describes the selected waits that have gone without progress for longest. */
-  public List<WaitingStream> longest(MessageSelection selection, int max) throws StoreException {
-    List<WaitingStream> described = new ArrayList<>();
+  public List<WaitingStrand> longest(MessageSelection selection, int max) throws StoreException {
+    List<WaitingStrand> described = new ArrayList<>();
     for (Wait wait : waiting.longest(selection, max)) {
       VerifiedEnvelope first = order.firstOf(wait);
       described.add(
-          new WaitingStream(
+          new WaitingStrand(
               context.origins().apply(first.key()),
-              wait.stream().topic(),
+              wait.strand().topic(),
               wait.messages(),
-              tables.streams().read(wait.stream(), stream -> stream.lacking(first)),
+              tables.strands().read(wait.strand(), strand -> strand.lacking(first)),
               Duration.ofMillis(now.runningMillis() - wait.progressAt()),
               awaitsArchive(first)));
     }

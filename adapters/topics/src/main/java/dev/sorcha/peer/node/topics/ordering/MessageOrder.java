@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.topics.ordering;
 
 import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.context.MessageCounter;
@@ -11,13 +11,13 @@ import dev.sorcha.peer.node.topics.index.IndexEntry;
 import dev.sorcha.peer.node.topics.index.IndexTables;
 import dev.sorcha.peer.node.topics.index.IndexWriter;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
-import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.StrandTable;
 import dev.sorcha.peer.node.topics.index.Wait;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
-import dev.sorcha.peer.node.topics.order.OriginStream;
+import dev.sorcha.peer.node.topics.order.OriginStrand;
 import dev.sorcha.peer.node.topics.order.Placement;
 import dev.sorcha.peer.node.topics.order.RecoveryRule;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Gives an envelope its positions once those before it have theirs, and otherwise lets it wait.
- * Streams do not wait for each other. {@link HoleJudge} says when a hole is given up.
+ * Strands do not wait for each other. {@link HoleJudge} says when a hole is given up.
  */
 public final class MessageOrder {
 
@@ -35,10 +35,10 @@ public final class MessageOrder {
   private static final int MAX_EPOCH_STEPS = 1_024;
 
   /** An epoch that has advanced, so that waiting envelopes may be ready. */
-  private record Advance(StreamKey stream, long epoch) {}
+  private record Advance(StrandKey strand, long epoch) {}
 
   private final IndexWriter entries;
-  private final StreamTable streams;
+  private final StrandTable strands;
   private final WaitingTable waiting;
   private final EnvelopeCopies copies;
   private final TransactionStore store;
@@ -55,7 +55,7 @@ public final class MessageOrder {
       MessageCounter counter,
       ToLongFunction<String> knownSince) {
     this.entries = tables.entries();
-    this.streams = tables.streams();
+    this.strands = tables.strands();
     this.waiting = tables.waiting();
     this.copies = tables.copies();
     this.store = store;
@@ -69,9 +69,9 @@ public final class MessageOrder {
    * @param isLocal whether this node has published it, so that nothing older can be on its way
    */
   public void offer(VerifiedEnvelope envelope, boolean isLocal) throws StoreException {
-    Optional<Wait> wait = waiting.of(envelope.stream());
-    if (!envelope.stream().isTrusted()) {
-      streams.noteStranger(envelope);
+    Optional<Wait> wait = waiting.of(envelope.strand());
+    if (!envelope.strand().isTrusted()) {
+      strands.noteStranger(envelope);
     }
     if ((!isReady(envelope) && !(isLocal && wait.isEmpty()))
         || (wait.isPresent() && wouldSupersedeReady(wait.get(), envelope))) {
@@ -80,7 +80,7 @@ public final class MessageOrder {
     }
     boolean isNext = deliver(envelope, false);
     if (wait.isPresent()) {
-      advances.add(new Advance(envelope.stream(), envelope.header().epoch()));
+      advances.add(new Advance(envelope.strand(), envelope.header().epoch()));
       if (isNext) {
         waiting.onArrived(wait.get(), envelope);
       }
@@ -94,42 +94,42 @@ public final class MessageOrder {
   private boolean wouldSupersedeReady(Wait wait, VerifiedEnvelope envelope) throws StoreException {
     long followed = envelope.header().followsEpoch();
     return envelope.header().firstNumber() == 1
-        && advances.contains(new Advance(envelope.stream(), followed))
+        && advances.contains(new Advance(envelope.strand(), followed))
         && waiting.firstOf(wait, followed).isPresent();
   }
 
   boolean isReady(VerifiedEnvelope envelope) throws StoreException {
-    return streams.read(envelope.stream(), stream -> stream.isReady(envelope));
+    return strands.read(envelope.strand(), strand -> strand.isReady(envelope));
   }
 
   /** Whether the message before this envelope was published before this node received its topic. */
   boolean followsEarlierHistory(VerifiedEnvelope envelope) {
-    return envelope.header().previousTime() < knownSince.applyAsLong(envelope.stream().topic());
+    return envelope.header().previousTime() < knownSince.applyAsLong(envelope.strand().topic());
   }
 
-  boolean isFirstOfStream(VerifiedEnvelope envelope) throws StoreException {
-    return streams.read(envelope.stream(), OriginStream::isEmpty);
+  boolean isFirstOfStrand(VerifiedEnvelope envelope) throws StoreException {
+    return strands.read(envelope.strand(), OriginStrand::isEmpty);
   }
 
-  /** Returns whether the envelope is the newest of its stream. */
+  /** Returns whether the envelope is the newest of its strand. */
   private boolean deliver(VerifiedEnvelope envelope, boolean hasLostPast) throws StoreException {
     Optional<IndexEntry> known = entries.find(envelope.identity());
     if (known.isPresent()) {
-      if (!envelope.stream().isTrusted()
+      if (!envelope.strand().isTrusted()
           || !MessageSelection.isOfStrangers(known.get().listing())) {
         return false;
       }
       entries.delete(List.of(known.get()), false);
     }
     boolean beganEarlier =
-        isFirstOfStream(envelope)
-            && !new OriginStream().isReady(envelope)
+        isFirstOfStrand(envelope)
+            && !new OriginStrand().isReady(envelope)
             && (hasLostPast
                 || followsEarlierHistory(envelope)
-                || streams.mayBeForgotten(envelope.stream(), envelope.header().previousTime()));
+                || strands.mayBeForgotten(envelope.strand(), envelope.header().previousTime()));
     boolean isRecognisable = beganEarlier && remembersIdsFrom(envelope.header().previousTime());
-    Placement inStream = streams.deliver(envelope, beganEarlier, isRecognisable);
-    Placement placement = beganEarlier ? inStream.asBegunEarlier() : inStream;
+    Placement inStrand = strands.deliver(envelope, beganEarlier, isRecognisable);
+    Placement placement = beganEarlier ? inStrand.asBegunEarlier() : inStrand;
     counter.onIndexed(envelope.count(), placement);
     entries.add(envelope, placement, Math.min(envelope.sequence(), waiting.firstSequence()));
     return placement.kind() == Placement.Kind.NEXT;
@@ -148,17 +148,17 @@ public final class MessageOrder {
     waiting.remove(wait, envelope);
     copies.onDelivered(envelope.sequence(), store.lastSequence());
     var _ = deliver(envelope, hasLostPast);
-    advances.addLast(new Advance(envelope.stream(), envelope.header().epoch()));
+    advances.addLast(new Advance(envelope.strand(), envelope.header().epoch()));
   }
 
   public boolean mayHaveReady() {
     return !advances.isEmpty();
   }
 
-  /** Delivers one envelope that has become ready, if there is one. Streams take turns. */
+  /** Delivers one envelope that has become ready, if there is one. Strands take turns. */
   public void releaseReady() throws StoreException {
     Advance advance = advances.removeFirst();
-    Optional<Wait> wait = waiting.of(advance.stream());
+    Optional<Wait> wait = waiting.of(advance.strand());
     if (wait.isPresent()) {
       Optional<VerifiedEnvelope> next = readyAfter(wait.get(), advance.epoch());
       if (next.isPresent()) {
@@ -178,7 +178,7 @@ public final class MessageOrder {
 
   /** The envelope behind the first hole. Where the chain of epochs is broken, times decide. */
   VerifiedEnvelope firstOf(Wait wait) throws StoreException {
-    long headEpoch = streams.read(wait.stream(), OriginStream::head).epoch();
+    long headEpoch = strands.read(wait.strand(), OriginStrand::head).epoch();
     Optional<VerifiedEnvelope> next = waiting.firstOf(wait, headEpoch);
     next = next.isPresent() ? next : waiting.firstFollowing(wait, headEpoch);
     if (next.isPresent()) {
@@ -196,19 +196,19 @@ public final class MessageOrder {
     return first;
   }
 
-  /** Where a member's stream ends here; empty while later messages of it wait. */
+  /** Where a member's strand ends here; empty while later messages of it wait. */
   public Optional<List<Comparison.End>> endsOf(PeerId origin, String topic) throws StoreException {
-    StreamKey key = new StreamKey(origin, topic, true);
+    StrandKey key = new StrandKey(origin, topic, true);
     return waiting.of(key).isPresent()
         ? Optional.empty()
-        : Optional.of(streams.read(key, stream -> RecoveryRule.endsOf(topic, stream)));
+        : Optional.of(strands.read(key, strand -> RecoveryRule.endsOf(topic, strand)));
   }
 
-  /** See {@link RecoveryRule#hasReached}. A stream that waits for messages has reached nothing. */
-  public boolean hasReached(StreamKey key, List<Comparison.End> ends, long obsoleteBefore)
+  /** See {@link RecoveryRule#hasReached}. A strand that waits for messages has reached nothing. */
+  public boolean hasReached(StrandKey key, List<Comparison.End> ends, long obsoleteBefore)
       throws StoreException {
     return waiting.of(key).isEmpty()
-        && streams.read(
+        && strands.read(
             key,
             own -> ends.stream().allMatch(it -> RecoveryRule.hasReached(own, it, obsoleteBefore)));
   }
@@ -218,13 +218,13 @@ public final class MessageOrder {
    *
    * @param isFinal whether this node is the origin and is up to date, so that nobody knows more
    */
-  public long passed(StreamMark mark, boolean isFinal) throws StoreException {
-    StreamKey key = new StreamKey(mark.origin(), mark.topic(), true);
-    OptionalLong known = streams.read(key, stream -> stream.passedThrough(mark.epoch()));
+  public long passed(StrandMark mark, boolean isFinal) throws StoreException {
+    StrandKey key = new StrandKey(mark.origin(), mark.topic(), true);
+    OptionalLong known = strands.read(key, strand -> strand.passedThrough(mark.epoch()));
     if (waiting.of(key).isPresent() || (known.isPresent() && !isFinal)) {
       return known.orElse(0);
     }
-    return isFinal || streams.read(key, it -> it.hasPassed(mark.clockSetbacks(), mark.time()))
+    return isFinal || strands.read(key, it -> it.hasPassed(mark.clockSetbacks(), mark.time()))
         ? Long.MAX_VALUE
         : 0;
   }

@@ -7,7 +7,7 @@ import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.topics.index.EnvelopeCopies;
 import dev.sorcha.peer.node.topics.index.IndexTables;
 import dev.sorcha.peer.node.topics.index.WaitingTable;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.util.Optional;
 
@@ -29,7 +29,7 @@ final class WaitingRoom {
   private final WaitingTable waiting;
   private final EnvelopeCopies copies;
   private long copiedThrough;
-  private Optional<StreamKey> crowding = Optional.empty();
+  private Optional<StrandKey> crowding = Optional.empty();
 
   WaitingRoom(TransactionStore store, IndexTables tables) {
     this.store = store;
@@ -57,7 +57,7 @@ final class WaitingRoom {
       return false;
     }
     int size = envelope.row().sizeBytes();
-    boolean isAdmitted = envelope.stream().isTrusted() && copies.admits(size);
+    boolean isAdmitted = envelope.strand().isTrusted() && copies.admits(size);
     if (isAdmitted && !fitsOnDisk(size)) {
       // The log does not grow on a low disk, so nothing pushes the envelope out meanwhile.
       return false;
@@ -71,7 +71,7 @@ final class WaitingRoom {
       return true;
     }
     if (share >= RELEASE_SHARE) {
-      crowding = Optional.of(isAdmitted ? waiting.heaviest().stream() : envelope.stream());
+      crowding = Optional.of(isAdmitted ? waiting.heaviest().strand() : envelope.strand());
     }
     return false;
   }
@@ -82,8 +82,8 @@ final class WaitingRoom {
         || copies.bytes() + sizeBytes <= LOW_DISK_SHARE * status.disk().freeBytes();
   }
 
-  /** The stream that must give up its first hole, as of the last call of {@link #protect}. */
-  Optional<StreamKey> crowding() {
+  /** The strand that must give up its first hole, as of the last call of {@link #protect}. */
+  Optional<StrandKey> crowding() {
     return crowding;
   }
 }

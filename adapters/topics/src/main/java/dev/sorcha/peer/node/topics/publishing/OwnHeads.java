@@ -6,7 +6,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.engine.PublicationStore;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
-import dev.sorcha.peer.node.topics.order.OriginStream.Head;
+import dev.sorcha.peer.node.topics.order.OriginStrand.Head;
 import dev.sorcha.peer.node.topics.retry.EnvelopeKeys;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

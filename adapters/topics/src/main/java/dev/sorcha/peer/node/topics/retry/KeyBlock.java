@@ -48,7 +48,7 @@ final class KeyBlock {
     }
     RequestKey key = use.key();
     bytes.putLong(key.id().getMostSignificantBits()).putLong(key.id().getLeastSignificantBits());
-    bytes.putLong(key.fingerprint()).putShort(key.application()).putShort(key.stream());
+    bytes.putLong(key.fingerprint()).putShort(key.application()).putShort(key.strand());
     bytes.putShort((short) use.count());
     entries.add(entry);
   }

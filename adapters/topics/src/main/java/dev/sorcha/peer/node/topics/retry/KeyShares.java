@@ -12,7 +12,7 @@ final class KeyShares {
   private static final int BUSY_PART = 256;
 
   private final int[] applications = new int[BUCKETS];
-  private final int[] streams = new int[BUCKETS];
+  private final int[] strands = new int[BUCKETS];
   private final int max;
 
   KeyShares(int max) {
@@ -21,13 +21,13 @@ final class KeyShares {
 
   void count(RequestKey key, int change) {
     applications[bucket(key.application())] += change;
-    streams[bucket(key.stream())] += change;
+    strands[bucket(key.strand())] += change;
   }
 
   boolean admits(RequestKey key, int total) {
     int free = max - total;
     return free > 0
-        && (free > max / 16 || streams[bucket(key.stream())] <= max / BUSY_PART)
+        && (free > max / 16 || strands[bucket(key.strand())] <= max / BUSY_PART)
         && (free > max / 32 || applications[bucket(key.application())] <= max / BUSY_PART);
   }
 

@@ -12,21 +12,21 @@ import java.util.UUID;
  * @param id a hash of application, topic and idempotency key
  * @param fingerprint a hash of the messages
  * @param application a hash of the application's name, under which its keys are counted
- * @param stream a hash of application and topic, for the same purpose
+ * @param strand a hash of application and topic, for the same purpose
  */
-public record RequestKey(UUID id, long fingerprint, short application, short stream) {
+public record RequestKey(UUID id, long fingerprint, short application, short strand) {
   /** Returns empty for a request without an idempotency key. */
   public static Optional<RequestKey> of(String topic, MessageBatch batch) {
     if (batch.requestId().isEmpty()) {
       return Optional.empty();
     }
-    String stream = batch.application() + '\n' + topic;
-    TxId hash = TxId.hash((stream + '\n' + batch.requestId()).getBytes(StandardCharsets.UTF_8));
+    String strand = batch.application() + '\n' + topic;
+    TxId hash = TxId.hash((strand + '\n' + batch.requestId()).getBytes(StandardCharsets.UTF_8));
     return Optional.of(
         new RequestKey(
             new UUID(hash.a(), hash.b()),
             batch.fingerprint(),
             (short) batch.application().hashCode(),
-            (short) stream.hashCode()));
+            (short) strand.hashCode()));
   }
 }

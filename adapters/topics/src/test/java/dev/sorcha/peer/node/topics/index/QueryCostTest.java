@@ -9,7 +9,7 @@ import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.store.delivery.Bookmark;
 import dev.sorcha.peer.node.topics.envelope.TopicFilter;
 import dev.sorcha.peer.node.topics.order.KeyStatus;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -127,7 +127,7 @@ final class QueryCostTest {
   @Test
   void noReadForALeafPaysForIdleTopicsOrOtherTraffic() throws StoreException {
     List<String> all = List.of("all.*");
-    StreamKey stream = new StreamKey(origin(0), "common", true);
+    StrandKey strand = new StrandKey(origin(0), "common", true);
     assertSameCost(
         Map.of(
             "page", it -> it.leaves.between(all, List.of(), middleOf(it).last(), END, 40),
@@ -139,8 +139,8 @@ final class QueryCostTest {
             "backlog",
                 it -> it.index.backlog("leaf", LeafRows.selectionOf(all), lastPrice(it).last() - 1),
             "news", it -> it.leaves.topicsAfter(it.last - 50),
-            "stream", it -> it.leaves.ofStream(stream, 0, 40),
-            "epoch", it -> it.leaves.beforeEpochs(stream, List.of(2L)),
+            "stream", it -> it.leaves.ofStrand(strand, 0, 40),
+            "epoch", it -> it.leaves.beforeEpochs(strand, List.of(2L)),
             "copy", it -> it.leaves.withCopy(lastPrice(it).hash())),
         0);
   }

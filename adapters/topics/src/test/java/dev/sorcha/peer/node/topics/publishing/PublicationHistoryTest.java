@@ -10,7 +10,7 @@ import dev.sorcha.peer.node.store.engine.TransactionStore;
 import dev.sorcha.peer.node.store.sql.Database;
 import dev.sorcha.peer.node.store.sql.Sql;
 import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
-import dev.sorcha.peer.node.topics.order.OriginStream.Head;
+import dev.sorcha.peer.node.topics.order.OriginStrand.Head;
 import dev.sorcha.peer.node.topics.publishing.PublishResult.Published;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -25,7 +25,7 @@ import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.node.topics.envelope.MessageBatch;
 import dev.sorcha.peer.node.topics.envelope.MessageContent;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.OriginStream.Head;
+import dev.sorcha.peer.node.topics.order.OriginStrand.Head;
 import dev.sorcha.peer.node.worker.Turns;
 import dev.sorcha.peer.support.TestKeys;
 import java.nio.file.Path;

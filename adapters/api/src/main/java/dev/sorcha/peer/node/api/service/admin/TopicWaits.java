@@ -7,7 +7,7 @@ import dev.sorcha.peer.node.api.service.ErrorCode;
 import dev.sorcha.peer.node.topics.Topics;
 import dev.sorcha.peer.node.topics.index.MessageSelection;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.ordering.WaitingStream;
+import dev.sorcha.peer.node.topics.ordering.WaitingStrand;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,7 +29,7 @@ public final class TopicWaits {
   }
 
   /** Lists the selected waits, the longest without progress first. */
-  public List<WaitingStream> list(MessageSelection selection, int max) {
+  public List<WaitingStrand> list(MessageSelection selection, int max) {
     return backend.await(Backend.write(topics.waiting(selection, max)));
   }
 
@@ -53,7 +53,7 @@ public final class TopicWaits {
     }
     List<PeerId> matches =
         Stream.concat(
-                list(selection, MAX_LIMIT).stream().map(WaitingStream::origin),
+                list(selection, MAX_LIMIT).stream().map(WaitingStrand::origin),
                 monitor.names().all().keySet().stream().map(topics::originOf))
             .filter(origin -> isMeant(origin, text))
             .map(Origin::id)

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param oldest when that entry was accepted
  * @param usage the part of each named account
  */
-public record BacklogGroup(
+public record SpillGroup(
     List<Holder> holders,
     int count,
     long bytes,
@@ -23,34 +23,34 @@ public record BacklogGroup(
     Instant oldest,
     Map<OutboxAccount, OutboxUsage> usage) {
 
-  public BacklogGroup {
+  public SpillGroup {
     holders = List.copyOf(holders);
     usage = Collections.unmodifiableMap(new TreeMap<>(usage));
   }
 
   /** A group whose applications are unknown. */
-  public BacklogGroup(
+  public SpillGroup(
       List<Holder> holders, int count, long bytes, long firstSequence, Instant oldest) {
     this(holders, count, bytes, firstSequence, oldest, Collections.emptySortedMap());
   }
 
   /** Returns the group of a single entry. */
-  public static BacklogGroup of(StoredState.OutboxRow row) {
+  public static SpillGroup of(StoredState.OutboxRow row) {
     Map<OutboxAccount, OutboxUsage> usage = new TreeMap<>();
     OutboxUsage.ofEntry(row.sizeBytes()).addTo(usage, row.account());
-    return new BacklogGroup(
+    return new SpillGroup(
         row.holders(), 1, row.sizeBytes(), row.sequence(), row.acceptedAt(), usage);
   }
 
-  public BacklogGroup withUsage(Map<OutboxAccount, OutboxUsage> known) {
-    return new BacklogGroup(holders, count, bytes, firstSequence, oldest, known);
+  public SpillGroup withUsage(Map<OutboxAccount, OutboxUsage> known) {
+    return new SpillGroup(holders, count, bytes, firstSequence, oldest, known);
   }
 
   /** Returns this group with later entries added. */
-  public BacklogGroup plus(BacklogGroup later) {
+  public SpillGroup plus(SpillGroup later) {
     Map<OutboxAccount, OutboxUsage> sums = new TreeMap<>(usage);
     later.usage.forEach((account, used) -> used.addTo(sums, account));
-    return new BacklogGroup(
+    return new SpillGroup(
         holders, count + later.count, bytes + later.bytes, firstSequence, oldest, sums);
   }
 }

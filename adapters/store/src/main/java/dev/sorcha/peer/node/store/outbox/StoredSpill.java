@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.store.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.OutboxUsage;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.log.Horizon;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only the store thread uses this class, except for {@link #bytes}.
  */
-final class StoredBacklog {
+final class StoredSpill {
 
   /** Taking an entry from the middle of a range scans the range, so its length is limited. */
   private static final int MAX_RANGE_ENTRIES = 16_384;
@@ -46,22 +46,22 @@ final class StoredBacklog {
   /** Entries that would need a further range keep their rows. Full ranges hold 134 million. */
   private static final int MAX_RANGES = 8_192;
 
-  private static final Logger log = LoggerFactory.getLogger(StoredBacklog.class);
+  private static final Logger log = LoggerFactory.getLogger(StoredSpill.class);
 
   private final LogReads records;
   private final Horizon horizon;
-  private final NavigableMap<Long, BacklogRange> ranges;
+  private final NavigableMap<Long, SpillRange> ranges;
   private final Predicate<SegmentEntry> isInRange;
-  private final BacklogUsage usage;
+  private final SpillUsage usage;
   private volatile long bytes;
   private boolean isDirty;
 
-  StoredBacklog(Connection on, LogReads records, Horizon horizon) throws SQLException {
+  StoredSpill(Connection on, LogReads records, Horizon horizon) throws SQLException {
     this.records = records;
     this.horizon = horizon;
-    this.ranges = BacklogRange.readAll(on);
-    this.usage = new BacklogUsage(on);
-    this.isInRange = BacklogRange.within(ranges);
+    this.ranges = SpillRange.readAll(on);
+    this.usage = new SpillUsage(on);
+    this.isInRange = SpillRange.within(ranges);
     publish(List.of(), List.of());
   }
 
@@ -74,10 +74,10 @@ final class StoredBacklog {
   }
 
   /** Sums the ranges by their holders, oldest first. */
-  List<BacklogGroup> groups() {
-    Map<Set<PeerId>, BacklogGroup> groups = new LinkedHashMap<>();
-    for (BacklogRange range : ranges.values()) {
-      groups.merge(BacklogRange.peersOf(range.holders()), range.asGroup(), BacklogGroup::plus);
+  List<SpillGroup> groups() {
+    Map<Set<PeerId>, SpillGroup> groups = new LinkedHashMap<>();
+    for (SpillRange range : ranges.values()) {
+      groups.merge(SpillRange.peersOf(range.holders()), range.asGroup(), SpillGroup::plus);
     }
     groups.replaceAll((holders, group) -> group.withUsage(usage.of(holders)));
     return List.copyOf(groups.values());
@@ -104,10 +104,10 @@ final class StoredBacklog {
         SegmentEntry entry = at.entry();
         // The record decides, as it does when the entry is taken out again.
         OutboxAccount account = accountOf(at.head());
-        BacklogRange before = valueOf(ranges.lowerEntry(row.sequence()));
+        SpillRange before = valueOf(ranges.lowerEntry(row.sequence()));
         boolean follows = before != null && (isConsecutive || isNext(before.last(), entry));
         at = nextSubmission(at, Long.MAX_VALUE) ? at : null;
-        BacklogRange after = at == null ? null : ranges.get(at.entry().position());
+        SpillRange after = at == null ? null : ranges.get(at.entry().position());
         if (insert(follows ? before : null, rangeOf(row), after)) {
           added.add(row);
           usage.add(row.holders(), account, OutboxUsage.ofEntry(row.sizeBytes()));
@@ -137,15 +137,15 @@ final class StoredBacklog {
     return next != null && next.entry().position() == entry.position();
   }
 
-  private static BacklogRange rangeOf(OutboxRow row) {
-    return new BacklogRange(
+  private static SpillRange rangeOf(OutboxRow row) {
+    return new SpillRange(
         row.sequence(), row.sequence(), 1, row.sizeBytes(), row.acceptedAt(), row.holders());
   }
 
   /** Inserts a range, joined with its direct neighbours if possible. Returns false if none fits. */
   private boolean insert(
-      @Nullable BacklogRange before, BacklogRange range, @Nullable BacklogRange after) {
-    BacklogRange joined = before != null && canJoin(before, range) ? before.plus(range) : range;
+      @Nullable SpillRange before, SpillRange range, @Nullable SpillRange after) {
+    SpillRange joined = before != null && canJoin(before, range) ? before.plus(range) : range;
     if (after != null && canJoin(joined, after)) {
       ranges.remove(after.first());
       joined = joined.plus(after);
@@ -157,7 +157,7 @@ final class StoredBacklog {
     return true;
   }
 
-  private static boolean canJoin(BacklogRange one, BacklogRange next) {
+  private static boolean canJoin(SpillRange one, SpillRange next) {
     return one.count() + next.count() <= MAX_RANGE_ENTRIES && one.isHeldBy(next.holders());
   }
 
@@ -165,7 +165,7 @@ final class StoredBacklog {
   List<OutboxRow> takeOldest(List<Holder> holders, int max) throws IOException {
     List<Split> splits = new ArrayList<>();
     int wanted = max;
-    for (BacklogRange range : ranges.values()) {
+    for (SpillRange range : ranges.values()) {
       if (wanted > 0 && range.isHeldBy(holders)) {
         splits.add(split(range, range.first(), wanted));
         wanted -= splits.getLast().rows().size();
@@ -176,7 +176,7 @@ final class StoredBacklog {
 
   /** Removes and returns the entry with this sequence, if there is one. */
   List<OutboxRow> take(long sequence) throws IOException {
-    BacklogRange range = valueOf(ranges.floorEntry(sequence));
+    SpillRange range = valueOf(ranges.floorEntry(sequence));
     LogCursor at = range == null || range.last() < sequence ? null : submissionAfter(sequence - 1);
     return range == null || at == null || at.entry().position() != sequence
         ? List.of()
@@ -186,7 +186,7 @@ final class StoredBacklog {
   /** Returns up to {@code max} entries after a sequence, in order, without removing them. */
   List<OutboxRow> list(long after, int max) throws IOException {
     List<OutboxRow> rows = new ArrayList<>();
-    for (BacklogRange range : ranges.values()) {
+    for (SpillRange range : ranges.values()) {
       if (range.last() > after && rows.size() < max) {
         rows.addAll(split(range, after + 1, max - rows.size()).rows());
       }
@@ -196,13 +196,10 @@ final class StoredBacklog {
 
   /** A range, some consecutive entries in it, and the up to two ranges around those. */
   private record Split(
-      BacklogRange range,
-      List<OutboxRow> rows,
-      List<SegmentEntry> entries,
-      List<BacklogRange> rest) {}
+      SpillRange range, List<OutboxRow> rows, List<SegmentEntry> entries, List<SpillRange> rest) {}
 
   /** Reads up to {@code max} entries of a range, beginning at a sequence. */
-  private Split split(BacklogRange range, long from, int max) throws IOException {
+  private Split split(SpillRange range, long from, int max) throws IOException {
     Split split = new Split(range, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     LogCursor at = records.after(range.first() - 1);
     int count = 0;
@@ -211,7 +208,7 @@ final class StoredBacklog {
       SegmentEntry entry = at.entry();
       if (split.rows.size() == max) {
         split.rest.add(
-            new BacklogRange(
+            new SpillRange(
                 entry.position(),
                 range.last(),
                 Math.max(1, range.count() - count),
@@ -225,7 +222,7 @@ final class StoredBacklog {
       if (entry.position() < from) {
         split.rest.clear();
         split.rest.add(
-            new BacklogRange(
+            new SpillRange(
                 range.first(),
                 entry.position(),
                 count,
@@ -262,7 +259,7 @@ final class StoredBacklog {
     return splits.stream().flatMap(it -> it.rows.stream()).toList();
   }
 
-  private static OutboxRow row(BacklogRange range, LogCursor at) throws IOException {
+  private static OutboxRow row(SpillRange range, LogCursor at) throws IOException {
     SegmentEntry entry = at.entry();
     Optional<LogRecord> head = at.head();
     return new OutboxRow(
@@ -284,7 +281,7 @@ final class StoredBacklog {
   }
 
   /** The record of a transaction that was submitted again is older than its entry. */
-  private static Instant acceptedAt(BacklogRange range, Optional<LogRecord> head) {
+  private static Instant acceptedAt(SpillRange range, Optional<LogRecord> head) {
     return head.map(LogRecord::at).filter(range.since()::isBefore).orElse(range.since());
   }
 
@@ -295,22 +292,22 @@ final class StoredBacklog {
 
   private static boolean nextSubmission(LogCursor at, long through) throws IOException {
     while (at.next() && at.entry().position() <= through) {
-      if (BacklogRange.isSubmission(at.entry())) {
+      if (SpillRange.isSubmission(at.entry())) {
         return true;
       }
     }
     return false;
   }
 
-  private static @Nullable BacklogRange valueOf(Map.@Nullable Entry<Long, BacklogRange> entry) {
+  private static @Nullable SpillRange valueOf(Map.@Nullable Entry<Long, SpillRange> entry) {
     return entry == null ? null : entry.getValue();
   }
 
   /** Shows the changed ranges to other threads. */
   private void publish(List<SegmentEntry> joined, List<SegmentEntry> left) {
-    bytes = ranges.values().stream().mapToLong(BacklogRange::bytes).sum();
-    long count = ranges.values().stream().mapToLong(BacklogRange::count).sum();
-    horizon.setBacklog(BacklogRange.within(new TreeMap<>(ranges)), count, joined, left);
+    bytes = ranges.values().stream().mapToLong(SpillRange::bytes).sum();
+    long count = ranges.values().stream().mapToLong(SpillRange::count).sum();
+    horizon.setSpill(SpillRange.within(new TreeMap<>(ranges)), count, joined, left);
   }
 
   /** Whether the table differs from this state. */
@@ -321,7 +318,7 @@ final class StoredBacklog {
   /** Writes the table within the open transaction; {@link #written} must follow its commit. */
   void write(Connection on) throws SQLException {
     if (isDirty) {
-      BacklogRange.writeAll(on, ranges.values(), usage);
+      SpillRange.writeAll(on, ranges.values(), usage);
     }
   }
 

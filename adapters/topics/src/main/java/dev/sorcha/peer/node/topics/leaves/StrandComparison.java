@@ -12,11 +12,11 @@ import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.context.TopicContext;
 import dev.sorcha.peer.node.topics.index.LeafRows;
-import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.StrandTable;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.OriginStream;
+import dev.sorcha.peer.node.topics.order.OriginStrand;
 import dev.sorcha.peer.node.topics.order.RecoveryRule;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gathers the facts about a leaf's streams, and lets {@link RecoveryRule} decide. It runs on the
- * indexer's thread, and a hub reads at most one page of streams for a task.
+ * Gathers the facts about a leaf's strands, and lets {@link RecoveryRule} decide. It runs on the
+ * indexer's thread, and a hub reads at most one page of strands for a task.
  */
-public final class StreamComparison {
+public final class StrandComparison {
   private final TopicContext context;
-  private final StreamTable streams;
+  private final StrandTable strands;
   private final LeafReaders readers;
   private final LeafOffers offers;
   private final long knownSince;
@@ -39,16 +39,16 @@ public final class StreamComparison {
   /**
    * @param knownSince messages from before this time, in Unix milliseconds, predate this index
    */
-  public StreamComparison(
+  public StrandComparison(
       TopicContext context,
-      StreamTable streams,
+      StrandTable strands,
       LeafRows rows,
       LeafReaders readers,
       long knownSince) {
     this.context = context;
-    this.streams = streams;
+    this.strands = strands;
     this.readers = readers;
-    this.offers = new LeafOffers(context, streams, rows, readers);
+    this.offers = new LeafOffers(context, strands, rows, readers);
     this.knownSince = knownSince;
   }
 
@@ -67,12 +67,12 @@ public final class StreamComparison {
     };
   }
 
-  /** A stream with holes is left out, so that the digests differ. */
+  /** A strand with holes is left out, so that the digests differ. */
   private Comparison.AskEnds summarise(PeerId origin, String afterTopic) throws StoreException {
     List<Comparison.End> ends = new ArrayList<>();
-    for (StreamKey key : streams.ofMember(origin, afterTopic, Comparison.MAX_STREAMS)) {
-      if (!streams.read(key, RecoveryRule::hasGivenUp)) {
-        ends.add(streams.read(key, stream -> RecoveryRule.endOf(key.topic(), stream)));
+    for (StrandKey key : strands.ofMember(origin, afterTopic, Comparison.MAX_STREAMS)) {
+      if (!strands.read(key, RecoveryRule::hasGivenUp)) {
+        ends.add(strands.read(key, strand -> RecoveryRule.endOf(key.topic(), strand)));
       }
     }
     return new Comparison.AskEnds(Optional.empty(), afterTopic, RecoveryRule.digestOf(ends));
@@ -84,9 +84,9 @@ public final class StreamComparison {
       return new Comparison.NothingLost();
     }
     List<Comparison.End> ends = new ArrayList<>();
-    for (StreamKey key : ReceivedPage.of(streams, origin, task.afterTopic(), rights).streams()) {
-      if (!streams.read(key, RecoveryRule::hasGivenUp)) {
-        ends.addAll(streams.read(key, stream -> RecoveryRule.endsOf(key.topic(), stream)));
+    for (StrandKey key : ReceivedPage.of(strands, origin, task.afterTopic(), rights).strands()) {
+      if (!strands.read(key, RecoveryRule::hasGivenUp)) {
+        ends.addAll(strands.read(key, strand -> RecoveryRule.endsOf(key.topic(), strand)));
       }
     }
     return new Comparison.AskEnds(task.origin(), task.afterTopic(), RecoveryRule.digestOf(ends));
@@ -113,14 +113,14 @@ public final class StreamComparison {
       if (!rights.mayHavePublished(end.topic())) {
         continue;
       }
-      StreamKey key = new StreamKey(origin.id(), end.topic(), true);
+      StrandKey key = new StrandKey(origin.id(), end.topic(), true);
       // A leaf is not asked for a topic that it may no longer publish, but may get the right back.
       if (task.isFinal() && rights.mayPublish(end.topic())) {
-        streams.confirmBeginning(key);
+        strands.confirmBeginning(key);
       }
       RecoveryRule.Memory memory = memoryOf(key, ofLog);
       Optional<Comparison.Lack> lack =
-          streams.read(key, it -> RecoveryRule.lackOf(it, target, memory));
+          strands.read(key, it -> RecoveryRule.lackOf(it, target, memory));
       lack.ifPresent(lacks::add);
       if (task.isFinal() && lack.isPresent() && !predatesIndex(key, end, memory)) {
         report(origin, target, lack.get(), rights.mayPublish(end.topic()));
@@ -140,14 +140,14 @@ public final class StreamComparison {
     List<Comparison.End> undelivered = new ArrayList<>();
     RecoveryRule.Memory ofLog = memoryOfLog(task);
     for (List<Comparison.Target> targets : byTopic.values()) {
-      StreamKey key = new StreamKey(origin.id(), targets.getFirst().end().topic(), true);
+      StrandKey key = new StrandKey(origin.id(), targets.getFirst().end().topic(), true);
       RecoveryRule.Memory memory = memoryOf(key, ofLog);
       Optional<Comparison.Lack> lack =
-          streams.read(key, it -> RecoveryRule.lackOfReceived(it, targets, memory));
+          strands.read(key, it -> RecoveryRule.lackOfReceived(it, targets, memory));
       lack.ifPresent(lacks::add);
       for (Comparison.Target target : targets) {
         Comparison.End end = target.end();
-        if (streams.read(key, it -> RecoveryRule.hasDelivered(it, end))) {
+        if (strands.read(key, it -> RecoveryRule.hasDelivered(it, end))) {
           continue;
         }
         undelivered.add(end);
@@ -173,17 +173,17 @@ public final class StreamComparison {
     return new RecoveryRule.Memory(knownSince, rememberedSince.toEpochMilli(), hasForgottenIds);
   }
 
-  private RecoveryRule.Memory memoryOf(StreamKey key, RecoveryRule.Memory ofLog)
+  private RecoveryRule.Memory memoryOf(StrandKey key, RecoveryRule.Memory ofLog)
       throws StoreException {
     return new RecoveryRule.Memory(
-        Math.max(ofLog.streamsSince(), streams.forgottenUntil(key) + 1),
+        Math.max(ofLog.strandsSince(), strands.forgottenUntil(key) + 1),
         ofLog.rememberedSince(),
         ofLog.hasForgottenIds());
   }
 
-  private boolean predatesIndex(StreamKey key, Comparison.End end, RecoveryRule.Memory memory)
+  private boolean predatesIndex(StrandKey key, Comparison.End end, RecoveryRule.Memory memory)
       throws StoreException {
-    return end.time() < memory.streamsSince() && streams.read(key, OriginStream::isEmpty);
+    return end.time() < memory.strandsSince() && strands.read(key, OriginStrand::isEmpty);
   }
 
   private void report(
@@ -192,8 +192,8 @@ public final class StreamComparison {
     readers
         .unrecovered()
         .add(
-            new UnrecoveredStreams.Shortfall(
-                new StreamKey(origin.id(), topic, true),
+            new UnrecoveredStrands.Shortfall(
+                new StrandKey(origin.id(), topic, true),
                 target,
                 RecoveryRule.lastMessagesOf(lack),
                 new TopicFacts.Unrecovered(origin.name(), topic, isGranted),

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.local;
 import dev.sorcha.peer.client.DeadLetterEntry;
 import dev.sorcha.peer.client.Gap;
 import dev.sorcha.peer.client.Health;
+import dev.sorcha.peer.client.NodeCalls;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.PublishReceipt;
 import dev.sorcha.peer.client.Receipt;
@@ -11,7 +12,6 @@ import dev.sorcha.peer.client.SubscriberStatus;
 import dev.sorcha.peer.client.TopicPage;
 import dev.sorcha.peer.client.TopicStatistics;
 import dev.sorcha.peer.client.TransactionStatus;
-import dev.sorcha.peer.client.Transport;
 import dev.sorcha.peer.client.ValueTable;
 import dev.sorcha.peer.client.ValuesReceipt;
 import dev.sorcha.peer.client.Verdict;
@@ -47,7 +47,7 @@ import java.util.function.Supplier;
  * Passes the calls of a client to the services of a node. Each call blocks a virtual thread of its
  * own. The results are read from the models of the HTTP API, so both transports report the same.
  */
-final class LocalTransport implements Transport {
+final class LocalNodeCalls implements NodeCalls {
 
   /** The application's name in the outbox. Submissions through {@link PeerNode} have the same. */
   private static final String APPLICATION = "";
@@ -58,7 +58,7 @@ final class LocalTransport implements Transport {
   private final Supplier<LocalNode> node;
   private final Runnable onClose;
 
-  LocalTransport(Supplier<LocalNode> node, Runnable onClose) {
+  LocalNodeCalls(Supplier<LocalNode> node, Runnable onClose) {
     this.node = node;
     this.onClose = onClose;
   }
@@ -93,10 +93,10 @@ final class LocalTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<List<Transport.Outcome>> publishAll(
-      List<Transport.Batch> batches,
+  public CompletableFuture<List<NodeCalls.Outcome>> publishAll(
+      List<NodeCalls.Batch> batches,
       Wait wait,
-      java.util.function.Consumer<List<Transport.Outcome>> onStored) {
+      java.util.function.Consumer<List<NodeCalls.Outcome>> onStored) {
     return call(services -> LocalMessages.publishAll(services, batches, copyWait(wait), onStored));
   }
 

@@ -14,17 +14,17 @@ import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class StreamQuestionsTest {
+final class StrandQuestionsTest {
   private static final PeerId MEMBER = peer(1);
-  private static final List<StreamMark> MARKS =
-      List.of(new StreamMark(peer(9), "orders", 1, 0, 0, 5));
+  private static final List<StrandMark> MARKS =
+      List.of(new StrandMark(peer(9), "orders", 1, 0, 0, 5));
 
-  private final StreamQuestions questions =
-      new StreamQuestions(MEMBER::equals, (_, topic) -> topic.equals("orders"));
+  private final StrandQuestions questions =
+      new StrandQuestions(MEMBER::equals, (_, topic) -> topic.equals("orders"));
   private final Effects out =
       new Effects(_ -> new Router.Route.Stream(new LinkId(1), Dialect.OURS));
 
@@ -33,22 +33,22 @@ final class StreamQuestionsTest {
     ask(MEMBER, 1);
     questions.onAnswered(MEMBER, List.of(7L), out);
 
-    assertThat(handedOver()).containsExactly(new Report.StreamQuestion(MEMBER, MARKS));
-    assertThat(sent()).containsExactly(new Frame.History.StreamsPassed(1, List.of(7L)));
+    assertThat(handedOver()).containsExactly(new Report.StrandQuestion(MEMBER, MARKS));
+    assertThat(sent()).containsExactly(new Frame.History.StrandsPassed(1, List.of(7L)));
   }
 
   @Test
   void memberLearnsNothingAboutATopicThatItMayNotReceive() {
-    List<StreamMark> marks =
-        List.of(new StreamMark(peer(9), "sales", 1, 0, 0, 5), MARKS.getFirst());
-    questions.onAsk(MEMBER, new Frame.History.AskStreams(1, marks), START, out);
+    List<StrandMark> marks =
+        List.of(new StrandMark(peer(9), "sales", 1, 0, 0, 5), MARKS.getFirst());
+    questions.onAsk(MEMBER, new Frame.History.AskStrands(1, marks), START, out);
     questions.onAnswered(MEMBER, List.of(8L, 7L), out);
 
-    assertThat(sent()).containsExactly(new Frame.History.StreamsPassed(1, List.of(0L, 7L)));
+    assertThat(sent()).containsExactly(new Frame.History.StrandsPassed(1, List.of(0L, 7L)));
   }
 
   @Test
-  void strangerIsRefused() {
+  void outsiderIsRefused() {
     ask(peer(2), 1);
 
     assertThat(handedOver()).isEmpty();
@@ -69,19 +69,19 @@ final class StreamQuestionsTest {
   @Test
   void questionThatTheTopicsLeaveOpenIsRefusedOnce() {
     ask(MEMBER, 1);
-    questions.onTick(START.plus(StreamQuestions.TIMEOUT).plusSeconds(1), out);
+    questions.onTick(START.plus(StrandQuestions.TIMEOUT).plusSeconds(1), out);
     questions.onAnswered(MEMBER, List.of(7L), out);
 
     assertThat(sent()).containsExactly(refusal(1));
   }
 
   private void ask(PeerId from, long number) {
-    questions.onAsk(from, new Frame.History.AskStreams(number, MARKS), START, out);
+    questions.onAsk(from, new Frame.History.AskStrands(number, MARKS), START, out);
     questions.onAwaited(new ReplyTo<>(number), out);
   }
 
   private static Frame refusal(long number) {
-    return new Frame.History.StreamsPassed(number, List.of());
+    return new Frame.History.StrandsPassed(number, List.of());
   }
 
   private List<Report> handedOver() {

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.sim.world;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The entries of a simulated outbox that the core has left to the store. */
-final class SimBacklog {
+final class SimSpill {
 
   /** The other entries, which the core has in memory. */
   private final Map<TxId, OutboxRow> outbox;
@@ -24,7 +24,7 @@ final class SimBacklog {
   private final Map<TxId, Long> sequences;
   private final TreeMap<Long, OutboxRow> rows = new TreeMap<>();
 
-  SimBacklog(Map<TxId, OutboxRow> outbox, Map<TxId, Long> sequences) {
+  SimSpill(Map<TxId, OutboxRow> outbox, Map<TxId, Long> sequences) {
     this.outbox = outbox;
     this.sequences = sequences;
   }
@@ -33,7 +33,7 @@ final class SimBacklog {
     return rows.containsKey(sequences.getOrDefault(id, 0L));
   }
 
-  Input handle(Change.OfBacklog request) {
+  Input handle(Change.OfSpill request) {
     List<OutboxRow> found =
         switch (request) {
           case Change.Defer(_, var deferred) -> {
@@ -51,10 +51,10 @@ final class SimBacklog {
                       .toList());
           case Change.TakeOne(_, var id) ->
               take(Optional.ofNullable(rows.get(sequences.getOrDefault(id, 0L))).stream().toList());
-          case Change.ListBacklog(_, var after, var max) ->
+          case Change.ListSpill(_, var after, var max) ->
               rows.tailMap(after, false).values().stream().limit(max).toList();
         };
-    return new Input.BacklogAnswered(request.number(), found, Optional.of(groups()));
+    return new Input.SpillAnswered(request.number(), found, Optional.of(groups()));
   }
 
   private List<OutboxRow> take(List<OutboxRow> taken) {
@@ -65,10 +65,10 @@ final class SimBacklog {
     return taken;
   }
 
-  List<BacklogGroup> groups() {
-    Map<Set<PeerId>, BacklogGroup> groups = new LinkedHashMap<>();
+  List<SpillGroup> groups() {
+    Map<Set<PeerId>, SpillGroup> groups = new LinkedHashMap<>();
     for (OutboxRow row : rows.values()) {
-      groups.merge(peersOf(row.holders()), BacklogGroup.of(row), BacklogGroup::plus);
+      groups.merge(peersOf(row.holders()), SpillGroup.of(row), SpillGroup::plus);
     }
     return List.copyOf(groups.values());
   }

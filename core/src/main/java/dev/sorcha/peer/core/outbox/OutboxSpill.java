@@ -1,11 +1,11 @@
 package dev.sorcha.peer.core.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.OutboxUsage;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.TxId;
@@ -25,22 +25,22 @@ import java.util.function.Consumer;
  * Entries}, an unanswered {@link Change.Defer}, or a group of the store's last response. An entry
  * that the store has handed back counts as part of its group until that response arrives.
  */
-final class OutboxBacklog {
+final class OutboxSpill {
 
   /** Continues a query after the store's response. */
   interface Callback {
     void onAnswered(List<OutboxRow> rows, Instant now, Effects out);
   }
 
-  private record Request(Change.OfBacklog change, Callback callback) {}
+  private record Request(Change.OfSpill change, Callback callback) {}
 
   private static final Callback NOTHING = (_, _, _) -> {};
 
   /** At most one for each waiting query and one for a page, and a few that defer entries. */
   private final LinkedHashMap<Long, Request> requests = new LinkedHashMap<>();
 
-  private long lastNumber = Input.BacklogAnswered.UNASKED;
-  private List<BacklogGroup> groups = List.of();
+  private long lastNumber = Input.SpillAnswered.UNASKED;
+  private List<SpillGroup> groups = List.of();
   private boolean isTakingPage;
 
   // The sums of the groups and of the entries that are on their way to them.
@@ -50,7 +50,7 @@ final class OutboxBacklog {
   private long bytes;
   private long firstUnsent = Long.MAX_VALUE;
 
-  void onStarted(List<BacklogGroup> stored) {
+  void onStarted(List<SpillGroup> stored) {
     groups = stored;
     recount();
   }
@@ -62,7 +62,7 @@ final class OutboxBacklog {
   }
 
   /** Asks for the oldest entries of a group. */
-  void takePage(BacklogGroup group, int max, Effects out) {
+  void takePage(SpillGroup group, int max, Effects out) {
     isTakingPage = true;
     send(new Change.TakeOldest(++lastNumber, group.holders(), max), NOTHING, out);
   }
@@ -75,7 +75,7 @@ final class OutboxBacklog {
   /** Passes on the first {@code max} entries after a sequence, and perhaps more, in any order. */
   void list(long after, int max, Callback callback, Effects out) {
     send(
-        new Change.ListBacklog(++lastNumber, after, max),
+        new Change.ListSpill(++lastNumber, after, max),
         (listed, now, next) -> {
           List<OutboxRow> rows = new ArrayList<>(listed);
           deferring().stream().filter(row -> row.sequence() > after).forEach(rows::add);
@@ -84,7 +84,7 @@ final class OutboxBacklog {
         out);
   }
 
-  private void send(Change.OfBacklog change, Callback callback, Effects out) {
+  private void send(Change.OfSpill change, Callback callback, Effects out) {
     requests.put(change.number(), new Request(change, callback));
     out.save(change);
   }
@@ -94,21 +94,21 @@ final class OutboxBacklog {
     /**
      * Returns entries to memory after a response.
      *
-     * @param isRefused whether the store could not keep them in the backlog
+     * @param isRefused whether the store could not keep them in the spill
      */
     void restore(List<OutboxRow> rows, boolean isRefused);
   }
 
-  void onAnswered(Input.BacklogAnswered response, Restorer restorer, Instant now, Effects out) {
+  void onAnswered(Input.SpillAnswered response, Restorer restorer, Instant now, Effects out) {
     Request request =
-        response.number() == Input.BacklogAnswered.UNASKED
+        response.number() == Input.SpillAnswered.UNASKED
             ? null
             : Objects.requireNonNull(requests.remove(response.number()));
-    Change.OfBacklog change = request == null ? null : request.change();
-    groups = response.backlog().orElse(groups);
+    Change.OfSpill change = request == null ? null : request.change();
+    groups = response.spill().orElse(groups);
     isTakingPage &= !(change instanceof Change.TakeOldest);
     recount();
-    if (!(change instanceof Change.ListBacklog)) {
+    if (!(change instanceof Change.ListSpill)) {
       restorer.restore(response.rows(), change instanceof Change.Defer);
     }
     if (request != null) {
@@ -160,7 +160,7 @@ final class OutboxBacklog {
   }
 
   /** The groups of the store's last response, oldest first. */
-  List<BacklogGroup> groups() {
+  List<SpillGroup> groups() {
     return groups;
   }
 
@@ -199,7 +199,7 @@ final class OutboxBacklog {
       Check.invariant(entries.get(row.id()) == null, "a deferred entry has left the memory");
     }
     Check.invariant(
-        groups.stream().allMatch(group -> group.count() > 0), "no group of the backlog is empty");
+        groups.stream().allMatch(group -> group.count() > 0), "no group of the spill is empty");
     long pages =
         requests.values().stream().filter(it -> it.change() instanceof Change.TakeOldest).count();
     Check.invariant(pages == (isTakingPage ? 1 : 0), "at most one page is being read");

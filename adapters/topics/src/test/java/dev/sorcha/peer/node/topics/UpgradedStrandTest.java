@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Version 1 of the index did not save which of a member's keys had signed the newest message. */
-final class UpgradedStreamTest {
+final class UpgradedStrandTest {
   @AutoClose private final IndexedNode node;
 
-  UpgradedStreamTest(@TempDir Path folder) throws StoreException {
+  UpgradedStrandTest(@TempDir Path folder) throws StoreException {
     node = new IndexedNode(folder, new IndexLimits(3, EnvelopeCopies.MAX_BYTES));
   }
 
@@ -37,7 +37,7 @@ final class UpgradedStreamTest {
     node.members.put(NEW_KEY.id(), new Origin(MILL.id(), "mill", standing, true, 1));
   }
 
-  /** Restarts without the fields that versions after 0.2.0 append to the state of a stream. */
+  /** Restarts without the fields that versions after 0.2.0 append to the state of a strand. */
   private void upgrade() throws SQLException {
     node.stop();
     try (var connection =

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Epochs form a chain, because each names the one that it follows. Only the epoch of the head
  * delivers {@code next} messages. Along the chain, no clock matters. At a fork, or where a whole
- * epoch is lost, a successor's key wins, and otherwise the branch with the later signed start.
+ * epoch is lost, a successor's key wins, and otherwise the timeline with the later signed start.
  */
-public final class OriginStream {
+public final class OriginStrand {
   private static final int MAX_EPOCHS = 8;
 
   /** A signed time that lies further ahead of this node's clock is taken to be wrong. */
   private static final long MAX_SKEW_MILLIS = Duration.ofMinutes(5).toMillis();
 
-  /** The signer of an empty stream, and of one that version 1 of the index has saved. */
+  /** The signer of an empty strand, and of one that version 1 of the index has saved. */
   private static final long UNKNOWN_SIGNER = 0;
 
   /** The last message that was delivered in order. */
@@ -69,7 +69,7 @@ public final class OriginStream {
   /** In the order of their last use, but that of the head is always the last. */
   private final LinkedHashMap<Long, Epoch> epochs = new LinkedHashMap<>();
 
-  /** Epochs that ended by this signed time may be unknown although the stream has passed them. */
+  /** Epochs that ended by this signed time may be unknown although the strand has passed them. */
   private long passedUntil = Long.MIN_VALUE;
 
   private Head head = Head.NONE;
@@ -84,8 +84,8 @@ public final class OriginStream {
 
   private int generation;
 
-  /** See {@link Placement#branch}. */
-  private long branch;
+  /** See {@link Placement#timeline}. */
+  private long timeline;
 
   private Beginning beginning = Beginning.SETTLED;
 
@@ -182,7 +182,7 @@ public final class OriginStream {
         .reduce(head.time(), Math::min);
   }
 
-  /** Whether an unknown epoch that signed at this time belongs to the stream's past. */
+  /** Whether an unknown epoch that signed at this time belongs to the strand's past. */
   public boolean hasPassed(int clockSetbacks, long time) {
     return !isAfter(clockSetbacks, time, passedUntil);
   }
@@ -250,7 +250,7 @@ public final class OriginStream {
     // A time from a clock that has been corrected since must not outlast the correction.
     passedUntil = Math.min(passedUntil, head.time());
     if (isNext) {
-      return new Placement(Placement.Kind.NEXT, missing, false, branch);
+      return new Placement(Placement.Kind.NEXT, missing, false, timeline);
     }
     return isNew ? Placement.LATE : Placement.REUSED;
   }
@@ -263,7 +263,7 @@ public final class OriginStream {
       startedAt = header.time();
       passedUntil = continuesHead(header) ? passedUntil : header.time() - 1;
       if (!continuesHead(header) || header.followsNumber() < head.number()) {
-        branch = envelope.sequence();
+        timeline = envelope.sequence();
       }
     }
     for (NumberRange range : missing) {
@@ -295,7 +295,7 @@ public final class OriginStream {
 
   /**
    * If the head's signer is unknown, and it signed after this key was replaced, it counts as a
-   * successor. Returns whether the stream has changed.
+   * successor. Returns whether the strand has changed.
    */
   public boolean noteReplaced(Origin key) {
     boolean isNews =
@@ -321,7 +321,7 @@ public final class OriginStream {
     return header.followsEarlierEpoch() && isHead(header.followsEpoch());
   }
 
-  /** Whether the envelope is on the newest branch. */
+  /** Whether the envelope is on the newest timeline. */
   private boolean isNewest(VerifiedEnvelope envelope) {
     EnvelopeHeader header = envelope.header();
     if (isEmpty() || isHead(header.epoch()) || seniority(envelope) > 0) {
@@ -339,7 +339,9 @@ public final class OriginStream {
         : clockSetbacks > head.clockSetbacks();
   }
 
-  /** A branch that has lost because of a wrong clock returns by signing after the head arrived. */
+  /**
+   * A timeline that has lost because of a wrong clock returns by signing after the head arrived.
+   */
   private boolean outlivesHead(VerifiedEnvelope envelope) {
     long time = envelope.header().time();
     long latest = envelope.receivedAt() + MAX_SKEW_MILLIS;
@@ -354,31 +356,31 @@ public final class OriginStream {
     epochs.forEach((id, epoch) -> epoch.writeTo(out.putLong(id)));
     out.putInt(head.clockSetbacks());
     out.putLong(startedAt).putLong(arrivedAt).putLong(signer).putInt(generation);
-    return out.putLong(branch).put((byte) beginning.code).array();
+    return out.putLong(timeline).put((byte) beginning.code).array();
   }
 
-  public static OriginStream decode(byte[] state) {
+  public static OriginStrand decode(byte[] state) {
     ByteBuffer in = ByteBuffer.wrap(state);
-    OriginStream stream = new OriginStream();
-    stream.passedUntil = in.getLong();
+    OriginStrand strand = new OriginStrand();
+    strand.passedUntil = in.getLong();
     long epoch = in.getLong();
     long number = in.getLong();
     long time = in.getLong();
     for (int count = in.get(); count > 0; count--) {
-      stream.epochs.put(in.getLong(), Epoch.readFrom(in));
+      strand.epochs.put(in.getLong(), Epoch.readFrom(in));
     }
     // The state of version 1 ends here.
-    stream.head = new Head(epoch, number, time, in.hasRemaining() ? in.getInt() : 0);
-    stream.startedAt = time;
+    strand.head = new Head(epoch, number, time, in.hasRemaining() ? in.getInt() : 0);
+    strand.startedAt = time;
     if (in.hasRemaining()) {
-      stream.startedAt = in.getLong();
-      stream.arrivedAt = in.getLong();
-      stream.signer = in.getLong();
-      stream.generation = in.getInt();
-      stream.branch = in.getLong();
+      strand.startedAt = in.getLong();
+      strand.arrivedAt = in.getLong();
+      strand.signer = in.getLong();
+      strand.generation = in.getInt();
+      strand.timeline = in.getLong();
     }
     // A stored state may end here too.
-    stream.beginning = in.hasRemaining() ? Beginning.of(in.get()) : Beginning.SETTLED;
-    return stream;
+    strand.beginning = in.hasRemaining() ? Beginning.of(in.get()) : Beginning.SETTLED;
+    return strand;
   }
 }

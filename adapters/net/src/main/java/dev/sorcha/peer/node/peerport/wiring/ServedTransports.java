@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.peerport.wiring;
 
-import dev.sorcha.peer.core.model.Protocol;
+import dev.sorcha.peer.core.model.Transport;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -10,21 +10,21 @@ import io.grpc.Status;
 import java.util.Set;
 
 /** Refuses protocols that this node does not serve, like a server without those methods. */
-final class ServedProtocols implements ServerInterceptor {
+final class ServedTransports implements ServerInterceptor {
 
-  private final Set<Protocol> served;
+  private final Set<Transport> served;
 
-  ServedProtocols(Set<Protocol> served) {
+  ServedTransports(Set<Transport> served) {
     this.served = Set.copyOf(served);
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    Protocol used =
+    Transport used =
         call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY
-            ? Protocol.GRPC
-            : Protocol.GRPC_STREAM;
+            ? Transport.GRPC
+            : Transport.GRPC_STREAM;
     if (served.contains(used)) {
       return next.startCall(call, headers);
     }

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.core.model.StreamMark;
+import dev.sorcha.peer.core.model.StrandMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -22,18 +22,18 @@ import java.util.stream.IntStream;
  * <p>Invariant: the topics work on at most one question of each member, whatever it sends and
  * however often it links again.
  */
-public final class StreamQuestions {
+public final class StrandQuestions {
 
   /** A question is refused after this time, so that a rebuild of the index delays no neighbour. */
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final class Question {
-    final Frame.History.AskStreams frame;
+    final Frame.History.AskStrands frame;
     final Instant arrivedAt;
     boolean isTaken;
     boolean wantsResponse = true;
 
-    Question(Frame.History.AskStreams frame, Instant arrivedAt) {
+    Question(Frame.History.AskStrands frame, Instant arrivedAt) {
       this.frame = frame;
       this.arrivedAt = arrivedAt;
     }
@@ -41,7 +41,7 @@ public final class StreamQuestions {
     void respond(PeerId to, List<Long> passed, Effects out) {
       if (wantsResponse) {
         wantsResponse = false;
-        out.send(to, new Frame.History.StreamsPassed(frame.question(), passed));
+        out.send(to, new Frame.History.StrandsPassed(frame.question(), passed));
       }
     }
   }
@@ -49,17 +49,17 @@ public final class StreamQuestions {
   private final Predicate<PeerId> isMember;
   private final BiPredicate<PeerId, String> mayReceive;
   private final LinkedHashMap<PeerId, Question> questions = new LinkedHashMap<>();
-  private Optional<ReplyTo<Report.StreamQuestion>> taker = Optional.empty();
+  private Optional<ReplyTo<Report.StrandQuestion>> taker = Optional.empty();
 
   /**
    * @param mayReceive whether a member may receive a topic. It learns nothing about the others
    */
-  public StreamQuestions(Predicate<PeerId> isMember, BiPredicate<PeerId, String> mayReceive) {
+  public StrandQuestions(Predicate<PeerId> isMember, BiPredicate<PeerId, String> mayReceive) {
     this.isMember = isMember;
     this.mayReceive = mayReceive;
   }
 
-  public void onAsk(PeerId from, Frame.History.AskStreams frame, Instant now, Effects out) {
+  public void onAsk(PeerId from, Frame.History.AskStrands frame, Instant now, Effects out) {
     Question question = new Question(frame, now);
     if (!isMember.test(from) || questions.containsKey(from)) {
       question.respond(from, List.of(), out);
@@ -70,7 +70,7 @@ public final class StreamQuestions {
   }
 
   /** The topics are ready for the next question. */
-  public void onAwaited(ReplyTo<Report.StreamQuestion> replyTo, Effects out) {
+  public void onAwaited(ReplyTo<Report.StrandQuestion> replyTo, Effects out) {
     taker = Optional.of(replyTo);
     handOver(out);
   }
@@ -79,7 +79,7 @@ public final class StreamQuestions {
     questions.forEach((peer, question) -> {
       if (taker.isPresent() && !question.isTaken) {
         question.isTaken = true;
-        out.tell(taker.get(), new Report.StreamQuestion(peer, question.frame.marks()));
+        out.tell(taker.get(), new Report.StrandQuestion(peer, question.frame.marks()));
         taker = Optional.empty();
       }
     });
@@ -88,7 +88,7 @@ public final class StreamQuestions {
   public void onAnswered(PeerId peer, List<Long> passed, Effects out) {
     Question question = questions.remove(peer);
     if (question != null) {
-      List<StreamMark> marks = question.frame.marks();
+      List<StrandMark> marks = question.frame.marks();
       question.respond(
           peer,
           IntStream.range(0, passed.size())

@@ -3,4 +3,4 @@ package dev.sorcha.peer.node.topics.order;
 import dev.sorcha.peer.core.model.PeerId;
 
 /** Names the messages of one origin in one topic. */
-public record StreamKey(PeerId origin, String topic, boolean isTrusted) {}
+public record StrandKey(PeerId origin, String topic, boolean isTrusted) {}

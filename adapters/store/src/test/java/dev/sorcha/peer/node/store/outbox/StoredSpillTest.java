@@ -7,12 +7,12 @@ import static dev.sorcha.peer.node.store.engine.OpenStore.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.boundary.OutboxUsage;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.NetGroup;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Entries of the outbox that are ranges of the log. */
-final class StoredBacklogTest {
+final class StoredSpillTest {
 
   private static final List<Holder> NOBODY = List.of();
   private static final List<Holder> AT_BOB =
@@ -76,9 +76,9 @@ final class StoredBacklogTest {
     return rows;
   }
 
-  private static List<OutboxRow> ask(OpenStore open, Change.OfBacklog request)
+  private static List<OutboxRow> ask(OpenStore open, Change.OfSpill request)
       throws InterruptedException {
-    return ((Input.BacklogAnswered) open.answerTo(request)).rows();
+    return ((Input.SpillAnswered) open.answerTo(request)).rows();
   }
 
   private static void defer(OpenStore open, List<OutboxRow> rows) throws InterruptedException {
@@ -109,15 +109,14 @@ final class StoredBacklogTest {
     try (OpenStore open = OpenStore.in(folder)) {
       StoredState stored = open.storedState();
       assertThat(stored.outbox()).isEmpty();
-      assertThat(stored.backlog())
-          .containsExactly(new BacklogGroup(AT_BOB, 10, 90, 1, Instant.EPOCH));
+      assertThat(stored.spill()).containsExactly(new SpillGroup(AT_BOB, 10, 90, 1, Instant.EPOCH));
       assertThat(ids(ask(open, new Change.TakeOldest(2, AT_BOB, 7))))
           .isEqualTo(ids(rows.subList(0, 7)));
     }
     try (OpenStore open = OpenStore.in(folder)) {
       StoredState stored = open.storedState();
       assertThat(stored.outbox()).hasSize(7).allMatch(row -> row.holders().equals(AT_BOB));
-      assertThat(stored.backlog()).extracting(BacklogGroup::count).containsExactly(3);
+      assertThat(stored.spill()).extracting(SpillGroup::count).containsExactly(3);
     }
   }
 
@@ -132,7 +131,7 @@ final class StoredBacklogTest {
       open.settle();
 
       assertThat(open.ask(RANGES)).isEqualTo("1-2:2 4-5:2 6-8:3");
-      assertThat(ask(open, new Change.ListBacklog(2, 1, 4)))
+      assertThat(ask(open, new Change.ListSpill(2, 1, 4)))
           .extracting(OutboxRow::sequence)
           .containsExactly(2L, 4L, 5L, 6L);
       assertThat(ids(ask(open, new Change.TakeOldest(3, NOBODY, 100)))).isEqualTo(ids(unsent));
@@ -140,7 +139,7 @@ final class StoredBacklogTest {
   }
 
   @Test
-  void entryThatLeavesTheBacklogBeforeACheckpointKeepsItsRow() throws Exception {
+  void entryThatLeavesTheSpillBeforeACheckpointKeepsItsRow() throws Exception {
     try (OpenStore open = OpenStore.in(folder, () -> 0)) {
       List<OutboxRow> rows = accept(open, 0, 3, NOBODY);
       open.settle();
@@ -155,15 +154,14 @@ final class StoredBacklogTest {
   }
 
   @Test
-  void resubmissionTakesItsEntryFromTheBacklog() throws Exception {
+  void resubmissionTakesItsEntryFromTheSpill() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       defer(open, accept(open, 0, 3, NOBODY));
 
-      Input.BacklogAnswered taken =
-          (Input.BacklogAnswered) open.answerTo(new Change.Accept(own(1)));
+      Input.SpillAnswered taken = (Input.SpillAnswered) open.answerTo(new Change.Accept(own(1)));
 
       assertThat(ids(taken.rows())).containsExactly(own(1).id());
-      assertThat(taken.backlog().orElseThrow()).extracting(BacklogGroup::count).containsExactly(2);
+      assertThat(taken.spill().orElseThrow()).extracting(SpillGroup::count).containsExactly(2);
       assertThat(open.next()).isEqualTo(new Input.Accepted(own(1).id(), 2, false, false));
     }
   }
@@ -180,7 +178,7 @@ final class StoredBacklogTest {
   }
 
   @Test
-  void backlogIsNotPrunedUntilItsEntriesAreReleased() throws Exception {
+  void spillIsNotPrunedUntilItsEntriesAreReleased() throws Exception {
     StoreConfig small = OpenStore.bounded(1_000, 10).withMaxSegmentBytes(500);
     List<OutboxRow> rows;
     try (OpenStore open = OpenStore.in(folder, small)) {
@@ -206,7 +204,7 @@ final class StoredBacklogTest {
 
   @Test
   @Tag("system")
-  void longOutboxOfALostDatabaseReturnsMostlyAsABacklog() throws Exception {
+  void longOutboxOfALostDatabaseReturnsMostlyAsASpill() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       defer(open, accept(open, 0, 9_000, NOBODY));
       defer(open, accept(open, 9_000, 18_000, NOBODY));
@@ -218,12 +216,12 @@ final class StoredBacklogTest {
     try (OpenStore open = OpenStore.in(folder)) {
       StoredState stored = open.storedState();
       assertThat(stored.outbox()).hasSize(16_384);
-      assertThat(stored.backlog()).extracting(BacklogGroup::count).containsExactly(1_616);
+      assertThat(stored.spill()).extracting(SpillGroup::count).containsExactly(1_616);
     }
   }
 
   @Test
-  void databaseOfVersion12KeepsItsEntriesAndGetsABacklog() throws Exception {
+  void databaseOfVersion12KeepsItsEntriesAndGetsASpill() throws Exception {
     List<OutboxRow> rows;
     try (OpenStore open = OpenStore.in(folder)) {
       rows = accept(open, 0, 3, NOBODY);
@@ -282,7 +280,7 @@ final class StoredBacklogTest {
     try (OpenStore open = OpenStore.in(folder)) {
       StoredState stored = open.storedState();
       assertThat(stored.outbox()).extracting(OutboxRow::account).containsExactly(photos, till);
-      assertThat(stored.backlog().stream().map(BacklogGroup::usage).toList())
+      assertThat(stored.spill().stream().map(SpillGroup::usage).toList())
           .isEqualTo(
               List.of(
                   Map.of(photos, new OutboxUsage(1, 9)),

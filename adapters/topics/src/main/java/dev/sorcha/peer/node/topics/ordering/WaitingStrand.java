@@ -12,7 +12,7 @@ import java.util.List;
  * @param lacking the first hole; empty if it has just been filled
  * @param stalledFor the node's running time since an awaited message last arrived
  */
-public record WaitingStream(
+public record WaitingStrand(
     Origin origin,
     String topic,
     long messages,

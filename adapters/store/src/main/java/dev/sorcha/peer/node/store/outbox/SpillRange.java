@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.store.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Holder;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.log.LogRecord;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /**
  * A range of the log in which every submission is in the outbox, and a row of the table {@code
- * backlog}.
+ * spill}.
  *
  * @param first the sequence of its first submission
  * @param last the sequence of its last submission
@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * @param since when the first one was accepted
  * @param holders the peers that have acknowledged all of them
  */
-public record BacklogRange(
+public record SpillRange(
     long first, long last, int count, long bytes, Instant since, List<Holder> holders) {
 
   private static final Pattern HOLDER = Pattern.compile("([0-9a-f]{64}) (-?[0-9]{1,18}) (.+)");
@@ -44,9 +44,9 @@ public record BacklogRange(
   }
 
   /** Returns a test for the records in some ranges, which are keyed by their first sequences. */
-  public static Predicate<SegmentEntry> within(NavigableMap<Long, BacklogRange> ranges) {
+  public static Predicate<SegmentEntry> within(NavigableMap<Long, SpillRange> ranges) {
     return entry -> {
-      Map.Entry<Long, BacklogRange> range =
+      Map.Entry<Long, SpillRange> range =
           isSubmission(entry) ? ranges.floorEntry(entry.position()) : null;
       return range != null && entry.position() <= range.getValue().last;
     };
@@ -62,20 +62,19 @@ public record BacklogRange(
   }
 
   /** Joins this range with the one that follows it. */
-  BacklogRange plus(BacklogRange next) {
-    return new BacklogRange(
-        first, next.last, count + next.count, bytes + next.bytes, since, holders);
+  SpillRange plus(SpillRange next) {
+    return new SpillRange(first, next.last, count + next.count, bytes + next.bytes, since, holders);
   }
 
-  BacklogGroup asGroup() {
-    return new BacklogGroup(holders, count, bytes, first, since);
+  SpillGroup asGroup() {
+    return new SpillGroup(holders, count, bytes, first, since);
   }
 
   /**
    * Reads all ranges by their first sequences. A database may lack the table until it is migrated.
    */
-  public static NavigableMap<Long, BacklogRange> readAll(Connection on) throws SQLException {
-    NavigableMap<Long, BacklogRange> ranges = new TreeMap<>();
+  public static NavigableMap<Long, SpillRange> readAll(Connection on) throws SQLException {
+    NavigableMap<Long, SpillRange> ranges = new TreeMap<>();
     if (Sql.number(on, "SELECT count(*) FROM pragma_table_info('backlog')") > 0) {
       Sql.each(
           on,
@@ -94,8 +93,8 @@ public record BacklogRange(
     return holders;
   }
 
-  private static BacklogRange of(ResultSet row) throws SQLException {
-    return new BacklogRange(
+  private static SpillRange of(ResultSet row) throws SQLException {
+    return new SpillRange(
         row.getLong(1),
         row.getLong(2),
         row.getInt(3),
@@ -105,7 +104,7 @@ public record BacklogRange(
   }
 
   /** Replaces all rows, within the open transaction. */
-  static void writeAll(Connection on, Collection<BacklogRange> ranges, BacklogUsage usage)
+  static void writeAll(Connection on, Collection<SpillRange> ranges, SpillUsage usage)
       throws SQLException {
     Map<Long, String> lines = usage.linesFor(ranges);
     Sql.update(on, "DELETE FROM backlog");

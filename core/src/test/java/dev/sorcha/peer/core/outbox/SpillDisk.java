@@ -1,9 +1,9 @@
 package dev.sorcha.peer.core.outbox;
 
-import dev.sorcha.peer.core.boundary.BacklogGroup;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Holder;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.SpillGroup;
 import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.PeerId;
 import java.util.ArrayDeque;
@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The store's side of the backlog, with faults that a test can turn on. */
-final class BacklogDisk {
+/** The store's side of the spill, with faults that a test can turn on. */
+final class SpillDisk {
 
   final TreeMap<Long, OutboxRow> rows = new TreeMap<>();
-  final ArrayDeque<Change.OfBacklog> requests = new ArrayDeque<>();
+  final ArrayDeque<Change.OfSpill> requests = new ArrayDeque<>();
 
   /** Requests wait while the disk is stalled, and fail while it is broken. */
   boolean isStalled;
@@ -29,10 +29,10 @@ final class BacklogDisk {
   Predicate<OutboxRow> refuses = _ -> false;
   int answered;
 
-  Input.BacklogAnswered answer(Change.OfBacklog request) {
+  Input.SpillAnswered answer(Change.OfSpill request) {
     answered++;
     if (isBroken) {
-      return Input.BacklogAnswered.failed(request);
+      return Input.SpillAnswered.failed(request);
     }
     List<OutboxRow> found =
         switch (request) {
@@ -43,10 +43,10 @@ final class BacklogDisk {
           case Change.TakeOldest(_, var holders, var max) ->
               take(row -> peersOf(row.holders()).equals(peersOf(holders)), max);
           case Change.TakeOne(_, var id) -> take(row -> row.id().equals(id), 1);
-          case Change.ListBacklog(_, var after, var max) ->
+          case Change.ListSpill(_, var after, var max) ->
               rows.tailMap(after, false).values().stream().limit(max).toList();
         };
-    return new Input.BacklogAnswered(request.number(), found, Optional.of(groups()));
+    return new Input.SpillAnswered(request.number(), found, Optional.of(groups()));
   }
 
   private List<OutboxRow> take(Predicate<OutboxRow> which, int max) {
@@ -55,10 +55,10 @@ final class BacklogDisk {
     return taken;
   }
 
-  List<BacklogGroup> groups() {
-    Map<Set<PeerId>, BacklogGroup> groups = new LinkedHashMap<>();
+  List<SpillGroup> groups() {
+    Map<Set<PeerId>, SpillGroup> groups = new LinkedHashMap<>();
     for (OutboxRow row : rows.values()) {
-      groups.merge(peersOf(row.holders()), BacklogGroup.of(row), BacklogGroup::plus);
+      groups.merge(peersOf(row.holders()), SpillGroup.of(row), SpillGroup::plus);
     }
     return List.copyOf(groups.values());
   }

@@ -3,14 +3,14 @@ package dev.sorcha.peer.core.model;
 import java.util.Optional;
 
 /** The transports to a peer, best first, with their names on the wire of the original services. */
-public enum Protocol {
+public enum Transport {
   GRPC_STREAM("GrpcStream"),
   GRPC("Grpc"),
   REST("Rest");
 
   private final String wireName;
 
-  Protocol(String wireName) {
+  Transport(String wireName) {
     this.wireName = wireName;
   }
 
@@ -23,10 +23,10 @@ public enum Protocol {
    * The protocol with this wire name, in any case; empty for an unknown name, which may be newer
    * than this node.
    */
-  public static Optional<Protocol> ofWireName(String name) {
-    for (Protocol protocol : values()) {
-      if (protocol.wireName.equalsIgnoreCase(name)) {
-        return Optional.of(protocol);
+  public static Optional<Transport> ofWireName(String name) {
+    for (Transport transport : values()) {
+      if (transport.wireName.equalsIgnoreCase(name)) {
+        return Optional.of(transport);
       }
     }
     return Optional.empty();

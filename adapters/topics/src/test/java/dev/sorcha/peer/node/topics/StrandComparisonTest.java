@@ -37,9 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the real indexes of a hub and a leaf conclude about the leaf's streams. */
+/** What the real indexes of a hub and a leaf conclude about the leaf's strands. */
 @Tag("system")
-final class StreamComparisonTest {
+final class StrandComparisonTest {
   private static final PeerId MILL = IndexedNode.MILL.id();
   private static final Duration DAY = Duration.ofDays(1);
 
@@ -47,7 +47,7 @@ final class StreamComparisonTest {
   private final IndexedNode leaf;
   private Optional<Comparison.AgeLimit> limit = Optional.empty();
 
-  StreamComparisonTest(@TempDir Path ofHub, @TempDir Path ofLeaf) throws StoreException {
+  StrandComparisonTest(@TempDir Path ofHub, @TempDir Path ofLeaf) throws StoreException {
     hub = new IndexedNode(ofHub, IndexLimits.DEFAULT);
     leaf = new IndexedNode(ofLeaf, IndexLimits.DEFAULT);
     leaf.members.put(IndexedNode.SELF.id(), new Origin(MILL, "mill", Origin.Standing.MEMBER, true));
@@ -230,7 +230,7 @@ final class StreamComparisonTest {
   }
 
   @Test
-  void beginningOfAStreamIsStillWantedWhenAWithdrawnRightReturns() throws Exception {
+  void beginningOfAStrandIsStillWantedWhenAWithdrawnRightReturns() throws Exception {
     hub.arrive("1:1");
     hub.pruneThrough(1);
     leaf.arrive("1:1 1:2");
@@ -269,7 +269,7 @@ final class StreamComparisonTest {
   }
 
   @Test
-  void longStreamComesInSeveralOffers() throws Exception {
+  void longStrandComesInSeveralOffers() throws Exception {
     List<String> sales =
         IntStream.rangeClosed(1, Comparison.MAX_OFFERED + 3).mapToObj(n -> "1:" + n).toList();
     hub.arrive("1:1");
@@ -323,7 +323,7 @@ final class StreamComparisonTest {
   }
 
   @Test
-  void inventedLossesNameOnlyTheLeafsOwnStreamsAndGiveNoReaderAGap() {
+  void inventedLossesNameOnlyTheLeafsOwnStrandsAndGiveNoReaderAGap() {
     List<Comparison.Target> invented =
         Stream.of("stock.a", "stock.b", "stock.c", "stock.d", "stock.e", "payroll")
             .map(topic ->
@@ -399,7 +399,7 @@ final class StreamComparisonTest {
   }
 
   private static Comparison.Result perform(IndexedNode node, Comparison.Task task) {
-    Input result = node.resultOf(node.topics.answer(new Effect.CompareStreams(MILL, MILL, task)));
-    return ((Input.StreamsCompared) result).result().orElseThrow();
+    Input result = node.resultOf(node.topics.answer(new Effect.CompareStrands(MILL, MILL, task)));
+    return ((Input.StrandsCompared) result).result().orElseThrow();
   }
 }

@@ -40,7 +40,7 @@ import javax.net.ssl.SSLContext;
  * A peer with one key that uses both protocols of a peer port and keeps no rules. It has no
  * listener.
  */
-public final class Stranger implements AutoCloseable {
+public final class Outsider implements AutoCloseable {
 
   private static final Metadata.Key<String> PUSHBACK =
       Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
@@ -57,7 +57,7 @@ public final class Stranger implements AutoCloseable {
 
   private final Map<String, Transaction> bodies = new ConcurrentHashMap<>();
 
-  public Stranger(Path folder, PeerAddress node) throws Exception {
+  public Outsider(Path folder, PeerAddress node) throws Exception {
     this.identity = NodeIdentity.loadOrCreate(Files.createDirectories(folder));
     this.node = node;
     this.channel = channel();

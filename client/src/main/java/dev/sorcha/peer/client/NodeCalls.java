@@ -18,11 +18,11 @@ import java.util.stream.Stream;
  * <p>A call that returns a future does not block. It fails with a {@link PeerException}, and never
  * completes on a thread of the node.
  */
-public interface Transport {
+public interface NodeCalls {
 
   /** Returns a peer that uses a transport, and retries each call for up to two minutes. */
-  static Peer connect(Transport transport) {
-    return new PeerClient(transport, new Retrier(Retrier.DEFAULT_TIMEOUT));
+  static Peer connect(NodeCalls calls) {
+    return new PeerClient(calls, new Retrier(Retrier.DEFAULT_TIMEOUT));
   }
 
   /** Submits one transaction of any size. An empty trace context means none. */

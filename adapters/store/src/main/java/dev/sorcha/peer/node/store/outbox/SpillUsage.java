@@ -17,23 +17,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What each account has in each group of the backlog. The sums are saved with the ranges, so that a
+ * What each account has in each group of the spill. The sums are saved with the ranges, so that a
  * start need not read a record for each entry.
  *
  * <p>The row of a group's first range has the sums of the whole group.
  */
-final class BacklogUsage {
+final class SpillUsage {
 
   private static final Pattern LINE =
       Pattern.compile("^([0-9a-f]{1,16}) ([0-9]{1,15}) ([0-9]{1,15})$", Pattern.MULTILINE);
 
   private final Map<Set<PeerId>, Map<OutboxAccount, OutboxUsage>> byHolders = new HashMap<>();
 
-  BacklogUsage(Connection on) throws SQLException {
+  SpillUsage(Connection on) throws SQLException {
     Sql.each(
         on,
         "SELECT holders, accounts FROM backlog",
-        row -> parse(BacklogRange.parseHolders(row.getString(1)), row.getString(2)));
+        row -> parse(SpillRange.parseHolders(row.getString(1)), row.getString(2)));
   }
 
   private void parse(List<Holder> holders, String column) {
@@ -47,7 +47,7 @@ final class BacklogUsage {
 
   void add(List<Holder> holders, OutboxAccount account, OutboxUsage change) {
     change.addTo(
-        byHolders.computeIfAbsent(BacklogRange.peersOf(holders), _ -> new TreeMap<>()), account);
+        byHolders.computeIfAbsent(SpillRange.peersOf(holders), _ -> new TreeMap<>()), account);
   }
 
   Map<OutboxAccount, OutboxUsage> of(Set<PeerId> holders) {
@@ -57,12 +57,12 @@ final class BacklogUsage {
   /**
    * Forgets the groups that have no range left, and with them any records that the log has lost.
    */
-  void retainGroupsOf(Collection<BacklogRange> ranges) {
+  void retainGroupsOf(Collection<SpillRange> ranges) {
     byHolders.keySet().retainAll(firstSequences(ranges).keySet());
   }
 
   /** Returns the lines to save, by the first sequence of the range that carries them. */
-  Map<Long, String> linesFor(Collection<BacklogRange> ranges) {
+  Map<Long, String> linesFor(Collection<SpillRange> ranges) {
     Map<Long, String> lines = new HashMap<>();
     firstSequences(ranges).forEach((holders, first) -> lines.put(first, format(of(holders))));
     return lines;
@@ -80,9 +80,9 @@ final class BacklogUsage {
     return text.toString();
   }
 
-  private static Map<Set<PeerId>, Long> firstSequences(Collection<BacklogRange> ranges) {
+  private static Map<Set<PeerId>, Long> firstSequences(Collection<SpillRange> ranges) {
     Map<Set<PeerId>, Long> first = new HashMap<>();
-    ranges.forEach(it -> first.putIfAbsent(BacklogRange.peersOf(it.holders()), it.first()));
+    ranges.forEach(it -> first.putIfAbsent(SpillRange.peersOf(it.holders()), it.first()));
     return first;
   }
 }

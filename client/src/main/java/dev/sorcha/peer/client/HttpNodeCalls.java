@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the calls of a client to the routes of the node's HTTP API. */
-final class HttpTransport implements Transport {
+final class HttpNodeCalls implements NodeCalls {
 
   private static final String TRANSACTIONS = "/api/v1/transactions";
   private static final String SUBSCRIBERS = "/api/v1/subscribers";
@@ -28,7 +28,7 @@ final class HttpTransport implements Transport {
   private final Api api;
   private final Retrier retrier;
 
-  HttpTransport(Api api, Retrier retrier) {
+  HttpNodeCalls(Api api, Retrier retrier) {
     this.api = api;
     this.retrier = retrier;
   }
@@ -38,7 +38,7 @@ final class HttpTransport implements Transport {
     Map<String, String> headers =
         traceparent.isEmpty() ? Map.of() : Map.of("traceparent", traceparent);
     return api.post(TRANSACTIONS + wait.query(), transaction, headers)
-        .thenCompose(HttpTransport::receipt);
+        .thenCompose(HttpNodeCalls::receipt);
   }
 
   @Override
@@ -49,7 +49,7 @@ final class HttpTransport implements Transport {
     return api.post(TRANSACTIONS + "/batch", batch.array())
         .thenApply(response -> {
           if (response instanceof List<?> outcomes && outcomes.size() == transactions.size()) {
-            return outcomes.stream().map(HttpTransport::receipt).toList();
+            return outcomes.stream().map(HttpNodeCalls::receipt).toList();
           }
           throw Refusal.parse(502, "", -1).exception();
         });
@@ -75,10 +75,10 @@ final class HttpTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<List<Transport.Outcome>> publishAll(
-      List<Transport.Batch> batches,
+  public CompletableFuture<List<NodeCalls.Outcome>> publishAll(
+      List<NodeCalls.Batch> batches,
       Wait wait,
-      java.util.function.Consumer<List<Transport.Outcome>> onStored) {
+      java.util.function.Consumer<List<NodeCalls.Outcome>> onStored) {
     return new HttpTopics(api).publishAll(batches, wait, onStored);
   }
 
@@ -149,7 +149,7 @@ final class HttpTransport implements Transport {
   @Override
   public CompletableFuture<TransactionStatus> status(String hash) {
     return get(hash, "/status")
-        .thenApply(HttpTransport::members)
+        .thenApply(HttpNodeCalls::members)
         .thenApply(status ->
             new TransactionStatus(
                 Json.text(status, "hash", hash),
@@ -157,7 +157,7 @@ final class HttpTransport implements Transport {
                 (int) Json.number(status, "custody", 0),
                 (int) Json.number(status, "attempts", 0),
                 Json.text(status, "reason", ""),
-                rows(status, "verdicts", HttpTransport::verdict)));
+                rows(status, "verdicts", HttpNodeCalls::verdict)));
   }
 
   private static Verdict verdict(Map<?, ?> row) {
@@ -300,7 +300,7 @@ final class HttpTransport implements Transport {
   @Override
   public CompletableFuture<List<SubscriberStatus>> subscribers() {
     return document(SUBSCRIBERS)
-        .thenApply(all -> rows(all, "subscribers", HttpTransport::subscriber));
+        .thenApply(all -> rows(all, "subscribers", HttpNodeCalls::subscriber));
   }
 
   private static SubscriberStatus subscriber(Map<?, ?> row) {
@@ -323,8 +323,8 @@ final class HttpTransport implements Transport {
   public CompletableFuture<Optional<RemovedSubscriber>> removeSubscriberWithReport(
       String subscriber) {
     return api.delete(SUBSCRIBERS + "/" + subscriber)
-        .thenApply(HttpTransport::members)
-        .thenApply(HttpTransport::removed);
+        .thenApply(HttpNodeCalls::members)
+        .thenApply(HttpNodeCalls::removed);
   }
 
   private static Optional<RemovedSubscriber> removed(Map<?, ?> json) {
@@ -340,7 +340,7 @@ final class HttpTransport implements Transport {
   @Override
   public CompletableFuture<List<DeadLetterEntry>> deadLetters(long after) {
     return document(DEAD_LETTERS + "?after=" + after)
-        .thenApply(page -> rows(page, "deadLetters", HttpTransport::deadLetter));
+        .thenApply(page -> rows(page, "deadLetters", HttpNodeCalls::deadLetter));
   }
 
   private static DeadLetterEntry deadLetter(Map<?, ?> row) {
@@ -375,7 +375,7 @@ final class HttpTransport implements Transport {
             new Health(
                 Json.text(health, "verdict", ""),
                 Json.text(health, "summary", ""),
-                rows(health, "findings", HttpTransport::finding)));
+                rows(health, "findings", HttpNodeCalls::finding)));
   }
 
   private static Health.Finding finding(Map<?, ?> row) {
@@ -396,7 +396,7 @@ final class HttpTransport implements Transport {
   }
 
   private CompletableFuture<Map<?, ?>> document(String path) {
-    return api.get(path).thenApply(HttpTransport::members);
+    return api.get(path).thenApply(HttpNodeCalls::members);
   }
 
   private static Map<?, ?> members(byte[] body) {

@@ -3,9 +3,9 @@ package dev.sorcha.peer.node.topics.index;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.topics.order.OriginStream;
+import dev.sorcha.peer.node.topics.order.OriginStrand;
 import dev.sorcha.peer.node.topics.order.Placement;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import dev.sorcha.peer.node.topics.order.VerifiedEnvelope;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -16,13 +16,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The streams on disk, with a cache. At its limit it forgets the longest idle stream of the origin
+ * The strands on disk, with a cache. At its limit it forgets the longest idle strand of the origin
  * that has the most, strangers first. The connection's lock guards it.
  */
-public final class StreamTable {
+public final class StrandTable {
 
   /** With their topics, these take about 1.5 GB of disk. */
-  public static final int MAX_STREAMS = 2_000_000;
+  public static final int MAX_STRANDS = 2_000_000;
 
   /** About 8 MB. */
   private static final int MAX_CACHED = 16_384;
@@ -31,80 +31,80 @@ public final class StreamTable {
   public record Stranger(PeerId key, long firstSequence) {}
 
   private final IndexFile file;
-  private final int maxStreams;
+  private final int maxStrands;
 
   /** The least recently used first. */
-  private final LinkedHashMap<StreamKey, OriginStream> cache = new LinkedHashMap<>();
+  private final LinkedHashMap<StrandKey, OriginStrand> cache = new LinkedHashMap<>();
 
-  private final LinkedHashMap<StreamKey, OriginStream> unwritten = new LinkedHashMap<>();
+  private final LinkedHashMap<StrandKey, OriginStrand> unwritten = new LinkedHashMap<>();
   private int size;
 
-  public StreamTable(IndexFile file, int maxStreams) throws StoreException {
+  public StrandTable(IndexFile file, int maxStrands) throws StoreException {
     this.file = file;
-    this.maxStreams = maxStreams;
+    this.maxStrands = maxStrands;
     this.size = file.query(on -> (int) on.number("SELECT sum(streams) FROM origins"));
   }
 
-  /** Asks a stream, which is empty if nothing of it was delivered. Any thread may call this. */
-  public <T> T read(StreamKey key, Function<OriginStream, T> question) throws StoreException {
+  /** Asks a strand, which is empty if nothing of it was delivered. Any thread may call this. */
+  public <T> T read(StrandKey key, Function<OriginStrand, T> question) throws StoreException {
     return file.query(on -> {
-      OriginStream stream = cache.get(key);
-      return question.apply(stream == null ? load(on, key) : stream);
+      OriginStrand strand = cache.get(key);
+      return question.apply(strand == null ? load(on, key) : strand);
     });
   }
 
-  private static OriginStream load(IndexConnection on, StreamKey key) throws SQLException {
+  private static OriginStrand load(IndexConnection on, StrandKey key) throws SQLException {
     return on.first(
             "SELECT * FROM streams WHERE origin = ? AND listing = ?",
             key.origin().hex(),
             MessageSelection.listing(key))
-        .map(row -> OriginStream.decode(row.checked().bytes(2)))
-        .orElseGet(OriginStream::new);
+        .map(row -> OriginStrand.decode(row.checked().bytes(2)))
+        .orElseGet(OriginStrand::new);
   }
 
-  /** Prepares a stream for an envelope of a key that was replaced. */
-  public void noteReplaced(StreamKey key, Origin signer) throws StoreException {
-    change(key, stream -> stream.noteReplaced(signer));
+  /** Prepares a strand for an envelope of a key that was replaced. */
+  public void noteReplaced(StrandKey key, Origin signer) throws StoreException {
+    change(key, strand -> strand.noteReplaced(signer));
   }
 
-  /** See {@link OriginStream#confirmBeginning}. */
-  public void confirmBeginning(StreamKey key) throws StoreException {
-    change(key, OriginStream::confirmBeginning);
+  /** See {@link OriginStrand#confirmBeginning}. */
+  public void confirmBeginning(StrandKey key) throws StoreException {
+    change(key, OriginStrand::confirmBeginning);
   }
 
-  /** The change returns whether it has changed the stream. */
-  private void change(StreamKey key, Predicate<OriginStream> change) throws StoreException {
+  /** The change returns whether it has changed the strand. */
+  private void change(StrandKey key, Predicate<OriginStrand> change) throws StoreException {
     file.write(on -> {
-      OriginStream cached = cache.get(key);
-      OriginStream stream = cached == null ? load(on, key) : cached;
-      if (change.test(stream)) {
-        write(on, key, stream);
+      OriginStrand cached = cache.get(key);
+      OriginStrand strand = cached == null ? load(on, key) : cached;
+      if (change.test(strand)) {
+        write(on, key, strand);
       }
     });
   }
 
   /**
-   * Records an envelope in its stream.
+   * Records an envelope in its strand.
    *
    * @param beganEarlier whether it is the first, and those before it predate this index
    * @param isRecognisable whether the node would then recognise the previous one by its ID
    */
   public Placement deliver(VerifiedEnvelope envelope, boolean beganEarlier, boolean isRecognisable)
       throws StoreException {
-    StreamKey key = envelope.stream();
+    StrandKey key = envelope.strand();
     return file.change(on -> {
-      OriginStream cached = cache.get(key);
-      OriginStream stream = cached == null ? load(on, key) : cached;
-      boolean isNew = stream.isEmpty();
-      Placement placement = stream.deliver(envelope);
+      OriginStrand cached = cache.get(key);
+      OriginStrand strand = cached == null ? load(on, key) : cached;
+      boolean isNew = strand.isEmpty();
+      Placement placement = strand.deliver(envelope);
       if (beganEarlier) {
-        stream.noteBegunEarlier(isRecognisable);
+        strand.noteBegunEarlier(isRecognisable);
       }
-      cache.putLast(key, stream);
+      cache.putLast(key, strand);
       if (isNew) {
-        add(on, key, stream, envelope.sequence());
+        add(on, key, strand, envelope.sequence());
       } else {
-        unwritten.putLast(key, stream);
+        unwritten.putLast(key, strand);
       }
       if (cache.size() > MAX_CACHED && unwritten.containsKey(cache.pollFirstEntry().getKey())) {
         writeAll(on);
@@ -113,14 +113,14 @@ public final class StreamTable {
     });
   }
 
-  private void add(IndexConnection on, StreamKey key, OriginStream stream, long sequence)
+  private void add(IndexConnection on, StrandKey key, OriginStrand strand, long sequence)
       throws SQLException {
-    if (size >= maxStreams) {
+    if (size >= maxStrands) {
       writeAll(on);
       forgetOne(on);
     }
     size++;
-    write(on, key, stream);
+    write(on, key, strand);
     on.update(
         "INSERT INTO origins VALUES (?1, ?2, 1, 0, ?3) ON CONFLICT DO UPDATE"
             + " SET streams = streams + 1, first_sequence = min(first_sequence, ?3)",
@@ -129,7 +129,7 @@ public final class StreamTable {
         sequence);
   }
 
-  /** The origin with the most streams, and their number. Strangers give way, and do not count. */
+  /** The origin with the most strands, and their number. Strangers give way, and do not count. */
   public Optional<Map.Entry<PeerId, Long>> heaviestOrigin() throws StoreException {
     String query =
         "SELECT origin, streams FROM origins WHERE is_trusted = 1 ORDER BY streams DESC LIMIT 1";
@@ -152,7 +152,7 @@ public final class StreamTable {
     on.update(
         "UPDATE origins SET streams = streams - 1, forgotten_until = ?"
             + " WHERE is_trusted = ? AND origin = ?",
-        OriginStream.decode(idle.bytes(2)).head().time(),
+        OriginStrand.decode(idle.bytes(2)).head().time(),
         isTrusted,
         origin);
     on.update(
@@ -163,33 +163,33 @@ public final class StreamTable {
 
   private void delete(IndexConnection on, String origin, String listing) throws SQLException {
     size -= on.update("DELETE FROM streams WHERE origin = ? AND listing = ?", origin, listing);
-    cache.remove(MessageSelection.streamOf(new PeerId(origin), listing));
+    cache.remove(MessageSelection.strandOf(new PeerId(origin), listing));
     new PrunedRows(on).forgetIfUnused(listing, origin);
   }
 
-  /** Whether a message that was signed at a time may have been in a stream that is forgotten. */
-  public boolean mayBeForgotten(StreamKey key, long time) throws StoreException {
+  /** Whether a message that was signed at a time may have been in a strand that is forgotten. */
+  public boolean mayBeForgotten(StrandKey key, long time) throws StoreException {
     long until = forgottenUntil(key);
     return until != 0 && time <= until;
   }
 
-  /** The newest signed time in a forgotten stream of the same origin; 0 if there is none. */
-  public long forgottenUntil(StreamKey key) throws StoreException {
+  /** The newest signed time in a forgotten strand of the same origin; 0 if there is none. */
+  public long forgottenUntil(StrandKey key) throws StoreException {
     String query = "SELECT forgotten_until FROM origins WHERE is_trusted = ? AND origin = ?";
     return file.query(on -> on.number(query, key.isTrusted(), key.origin().hex()));
   }
 
-  /** The first streams of a member after a topic, in the order of their topics. */
-  public List<StreamKey> ofMember(PeerId origin, String afterTopic, int max) throws StoreException {
+  /** The first strands of a member after a topic, in the order of their topics. */
+  public List<StrandKey> ofMember(PeerId origin, String afterTopic, int max) throws StoreException {
     String query =
         "SELECT listing FROM streams WHERE origin = ? AND listing > ? AND listing NOT LIKE '?%'"
             + " ORDER BY listing LIMIT ?";
     return file.query(on -> on.rows(query, origin.hex(), afterTopic, max)).stream()
-        .map(row -> MessageSelection.streamOf(origin, row.text(0)))
+        .map(row -> MessageSelection.strandOf(origin, row.text(0)))
         .toList();
   }
 
-  /** The members that have streams, in the order of their IDs. */
+  /** The members that have strands, in the order of their IDs. */
   public List<PeerId> members() throws StoreException {
     String query = "SELECT origin FROM origins WHERE is_trusted = 1 ORDER BY origin";
     return file.query(on -> on.rows(query)).stream().map(row -> new PeerId(row.text(0))).toList();
@@ -200,7 +200,7 @@ public final class StreamTable {
     file.write(on ->
         on.update(
             "INSERT OR IGNORE INTO origins VALUES (0, ?, 0, 0, ?)",
-            envelope.stream().origin().hex(),
+            envelope.strand().origin().hex(),
             envelope.sequence()));
   }
 
@@ -215,20 +215,20 @@ public final class StreamTable {
             .toList());
   }
 
-  /** The streams that a key has as a stranger, including those that only wait so far. */
-  public List<StreamKey> ofStranger(PeerId key) throws StoreException {
+  /** The strands that a key has as a stranger, including those that only wait so far. */
+  public List<StrandKey> ofStranger(PeerId key) throws StoreException {
     writeChanges();
     String where = " WHERE origin = ? AND listing > '?' AND listing < '@'";
     String query =
         "SELECT listing FROM streams" + where + " UNION SELECT listing FROM waits" + where;
     return file.query(on ->
         on.rows(query, key.hex(), key.hex()).stream()
-            .map(row -> MessageSelection.streamOf(key, row.text(0)))
+            .map(row -> MessageSelection.strandOf(key, row.text(0)))
             .toList());
   }
 
-  /** Forgets one stream, but not its origin. */
-  public void forget(StreamKey key) throws StoreException {
+  /** Forgets one strand, but not its origin. */
+  public void forget(StrandKey key) throws StoreException {
     file.write(on -> {
       writeAll(on);
       int before = size;
@@ -241,7 +241,7 @@ public final class StreamTable {
     });
   }
 
-  /** Forgets the streams that a key had as a stranger. */
+  /** Forgets the strands that a key had as a stranger. */
   public void forgetStranger(PeerId key) throws StoreException {
     String query =
         "SELECT listing FROM streams WHERE origin = ? AND listing > '?' AND listing < '@' LIMIT 1";
@@ -256,7 +256,7 @@ public final class StreamTable {
     });
   }
 
-  /** Writes the changed streams, which must precede each commit. */
+  /** Writes the changed strands, which must precede each commit. */
   public void writeChanges() throws StoreException {
     if (!unwritten.isEmpty()) {
       file.write(this::writeAll);
@@ -264,17 +264,17 @@ public final class StreamTable {
   }
 
   private void writeAll(IndexConnection on) throws SQLException {
-    for (Map.Entry<StreamKey, OriginStream> changed : unwritten.entrySet()) {
+    for (Map.Entry<StrandKey, OriginStrand> changed : unwritten.entrySet()) {
       write(on, changed.getKey(), changed.getValue());
     }
     unwritten.clear();
   }
 
-  private static void write(IndexConnection on, StreamKey key, OriginStream stream)
+  private static void write(IndexConnection on, StrandKey key, OriginStrand strand)
       throws SQLException {
     on.update(
         "REPLACE INTO streams VALUES (?, ?, ?, ?)",
-        Row.withChecksum(key.origin().hex(), MessageSelection.listing(key), stream.encode()));
+        Row.withChecksum(key.origin().hex(), MessageSelection.listing(key), strand.encode()));
   }
 
   public int size() {

@@ -5,10 +5,10 @@ package dev.sorcha.peer.core.model;
  * reads only {@code needed}.
  *
  * @param clockSetbacks how often the origin's clock had gone back before {@code time}
- * @param time a signed time that places the epoch among the others of its stream
+ * @param time a signed time that places the epoch among the others of its strand
  * @param needed the lowest answer that is of use to the node that asks
  */
-public record StreamMark(
+public record StrandMark(
     PeerId origin, String topic, long epoch, int clockSetbacks, long time, long needed) {
 
   public static final int MAX_PER_QUESTION = 512;

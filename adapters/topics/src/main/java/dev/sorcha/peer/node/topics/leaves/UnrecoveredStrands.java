@@ -4,10 +4,10 @@ import dev.sorcha.peer.core.boundary.Comparison;
 import dev.sorcha.peer.core.health.TopicFacts;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.topics.index.StreamTable;
+import dev.sorcha.peer.node.topics.index.StrandTable;
 import dev.sorcha.peer.node.topics.order.NumberRange;
 import dev.sorcha.peer.node.topics.order.RecoveryRule;
-import dev.sorcha.peer.node.topics.order.StreamKey;
+import dev.sorcha.peer.node.topics.order.StrandKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The streams that stayed incomplete after their leaf had supplied what it could. One is reported
+ * The strands that stayed incomplete after their leaf had supplied what it could. One is reported
  * until its messages arrive, or for a day. Finding the same loss again does not prolong that. Only
  * the indexer's thread changes them.
  */
-public final class UnrecoveredStreams {
+public final class UnrecoveredStrands {
   private static final Duration LIFETIME = Duration.ofDays(1);
 
   /** With a limit for each leaf, one that invents losses cannot displace those of others. */
@@ -33,7 +33,7 @@ public final class UnrecoveredStreams {
    *     that is
    */
   record Shortfall(
-      StreamKey stream,
+      StrandKey strand,
       Comparison.Target target,
       List<NumberRange> lost,
       TopicFacts.Unrecovered facts,
@@ -50,13 +50,13 @@ public final class UnrecoveredStreams {
   private final Map<PeerId, List<TopicFacts.Unrecovered>> confirmed = new LinkedHashMap<>();
   private volatile List<TopicFacts.Unrecovered> reported = List.of();
 
-  UnrecoveredStreams() {}
+  UnrecoveredStrands() {}
 
   void add(Shortfall shortfall) {
-    StreamKey stream = shortfall.stream();
-    List<Shortfall> ofLeaf = found.computeIfAbsent(stream.origin(), _ -> new ArrayList<>());
-    ofLeaf.removeIf(it -> it.stream().equals(stream) && !it.lost().containsAll(shortfall.lost()));
-    if (ofLeaf.stream().noneMatch(it -> it.stream().equals(stream))) {
+    StrandKey strand = shortfall.strand();
+    List<Shortfall> ofLeaf = found.computeIfAbsent(strand.origin(), _ -> new ArrayList<>());
+    ofLeaf.removeIf(it -> it.strand().equals(strand) && !it.lost().containsAll(shortfall.lost()));
+    if (ofLeaf.stream().noneMatch(it -> it.strand().equals(strand))) {
       ofLeaf.add(shortfall);
       if (ofLeaf.size() > MAX_PER_LEAF) {
         ofLeaf.removeFirst();
@@ -64,13 +64,13 @@ public final class UnrecoveredStreams {
     }
   }
 
-  /** Looks at the streams of a few leaves. All that is ready must have been delivered. */
-  public void review(StreamTable streams, long indexedThrough, long nanos) throws StoreException {
+  /** Looks at the strands of a few leaves. All that is ready must have been delivered. */
+  public void review(StrandTable strands, long indexedThrough, long nanos) throws StoreException {
     for (PeerId origin : found.keySet().stream().limit(LEAVES_PER_REVIEW).toList()) {
       List<Shortfall> remaining = new ArrayList<>();
       for (Shortfall shortfall : found.getOrDefault(origin, List.of())) {
-        if (streams.read(
-            shortfall.stream(), it -> RecoveryRule.staysIncomplete(it, shortfall.target()))) {
+        if (strands.read(
+            shortfall.strand(), it -> RecoveryRule.staysIncomplete(it, shortfall.target()))) {
           remaining.add(shortfall);
         }
       }
