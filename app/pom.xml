@@ -76,7 +76,7 @@
         <configuration>
           <archive>
             <manifest>
-              <mainClass>dev.sorcha.peer.node.Main</mainClass>
+              <mainClass>dev.sorcha.peer.app.Main</mainClass>
               <!-- So that "java -jar" finds the libraries beside it. -->
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>

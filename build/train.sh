@@ -26,8 +26,8 @@ train() (
   node=$! waited=0
   until grep -qs '^ready' ready || ! kill -0 "$node" || [ "$((waited += 1))" -gt 300 ]; do sleep 0.2; done
   # Java runs the first class that it is given.
-  (start '-Xmx512m dev.sorcha.peer.node.cli.NodeTraining' node) || true
-  (start '-XX:AOTCacheOutput=command.aot dev.sorcha.peer.node.cli.CommandTraining' node) || true
+  (start '-Xmx512m dev.sorcha.peer.app.cli.NodeTraining' node) || true
+  (start '-XX:AOTCacheOutput=command.aot dev.sorcha.peer.app.cli.CommandTraining' node) || true
   kill "$node" || true
   wait "$node" || true
   [ -e node.aot ] && [ -e command.aot ] || exit

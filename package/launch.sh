@@ -205,7 +205,7 @@ launch() {
   replace_collector
 
   # From the last one to the first.
-  set -- dev.sorcha.peer.node.Main "$@"
+  set -- dev.sorcha.peer.app.Main "$@"
   # After all others, and split at blanks on purpose, so that it can override and add anything.
   # shellcheck disable=SC2086
   set -- $options "$@"

@@ -15,7 +15,7 @@
   <description>The gRPC services and messages, and the socket set-up of both gRPC servers.</description>
 
   <properties>
-    <release.packages>dev.sorcha.peer.node.sockets</release.packages>
+    <release.packages>dev.sorcha.peer.wire.sockets</release.packages>
   </properties>
 
   <dependencies>

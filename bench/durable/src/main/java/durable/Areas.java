@@ -19,12 +19,12 @@ final class Areas {
 
   static {
     AREAS.put("TLS", List.of("io.netty.internal.tcnative", "io.netty.handler.ssl"));
-    AREAS.put("store", List.of("dev.sorcha.peer.node.store", "org.sqlite"));
-    AREAS.put("core", List.of("dev.sorcha.peer.core", "dev.sorcha.peer.node.loop"));
-    AREAS.put("local API, our part", List.of("dev.sorcha.peer.node.api"));
+    AREAS.put("store", List.of("dev.sorcha.peer.store", "org.sqlite"));
+    AREAS.put("core", List.of("dev.sorcha.peer.core", "dev.sorcha.peer.base.loop"));
+    AREAS.put("local API, our part", List.of("dev.sorcha.peer.api"));
     AREAS.put(
         "peer port, our part",
-        List.of("dev.sorcha.peer.node.peerport", "dev.sorcha.peer.node.tls"));
+        List.of("dev.sorcha.peer.net.peerport", "dev.sorcha.peer.net.tls"));
     AREAS.put("other parts of ours", List.of("dev.sorcha.peer"));
     AREAS.put("HTTP/1.1 server", List.of("io.javalin", "org.eclipse.jetty"));
     AREAS.put("HTTP/2, gRPC, sockets", List.of("io.grpc", "io.netty", "com.google.protobuf"));

@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.api.auth.ApiToken;
+import dev.sorcha.peer.api.auth.Tokens;
+import dev.sorcha.peer.base.config.ListenerSettings;
+import dev.sorcha.peer.base.lifecycle.Errors;
 import dev.sorcha.peer.core.model.Hosts;
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.auth.Tokens;
-import dev.sorcha.peer.node.config.ListenerSettings;
-import dev.sorcha.peer.node.keys.ServerCertificate;
-import dev.sorcha.peer.node.lifecycle.Errors;
+import dev.sorcha.peer.net.keys.ServerCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

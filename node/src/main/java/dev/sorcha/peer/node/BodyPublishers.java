@@ -1,14 +1,14 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.base.loop.InputObserver;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.OutboxAccount;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.loop.InputObserver;
-import dev.sorcha.peer.node.topics.envelope.Envelope;
-import dev.sorcha.peer.node.topics.envelope.EnvelopePublishers;
+import dev.sorcha.peer.topics.envelope.Envelope;
+import dev.sorcha.peer.topics.envelope.EnvelopePublishers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;

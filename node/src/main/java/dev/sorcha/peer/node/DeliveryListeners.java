@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.store.Delivery;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;

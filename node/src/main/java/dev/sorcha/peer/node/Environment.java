@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.base.loop.CoreInbox;
+import dev.sorcha.peer.base.loop.NodeClock;
+import dev.sorcha.peer.net.peerport.Wire;
 import dev.sorcha.peer.node.engine.Storage;
-import dev.sorcha.peer.node.loop.CoreInbox;
-import dev.sorcha.peer.node.loop.NodeClock;
-import dev.sorcha.peer.node.otlp.OtlpSettings;
-import dev.sorcha.peer.node.peerport.Wire;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.telemetry.otlp.OtlpSettings;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.api.service.publishing.Submitter;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.api.service.publishing.Submitter;
-import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
+import dev.sorcha.peer.topics.publishing.EnvelopeOutbox;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;

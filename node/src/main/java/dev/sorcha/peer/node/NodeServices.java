@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.api.Services;
-import dev.sorcha.peer.node.api.service.publishing.Uploads;
+import dev.sorcha.peer.api.Services;
+import dev.sorcha.peer.api.service.publishing.Uploads;
 
 /**
  * Gives other packages of this project the services of a node. It is not for applications, and may

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.config.Purpose;
+import dev.sorcha.peer.base.config.Purpose;
+import dev.sorcha.peer.base.lifecycle.Errors;
 import dev.sorcha.peer.node.datadir.PurposeFile;
-import dev.sorcha.peer.node.lifecycle.Errors;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.disk.DataDirectory;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -1,17 +1,17 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.base.lifecycle.StartContext;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.lifecycle.StartContext;
-import dev.sorcha.peer.node.network.LocalMember;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.RestoreMark;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.disk.DataDirectory;
-import dev.sorcha.peer.node.store.disk.FolderId;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.store.sequence.SequenceMark;
-import dev.sorcha.peer.node.trust.NetworkSetup;
+import dev.sorcha.peer.net.network.LocalMember;
+import dev.sorcha.peer.net.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.RestoreMark;
+import dev.sorcha.peer.net.trust.NetworkSetup;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.disk.DataDirectory;
+import dev.sorcha.peer.store.disk.FolderId;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.store.sequence.SequenceMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.api.service.admin.NetworkAdmin.NotPossibleException;
+import dev.sorcha.peer.base.facts.InvitationStatus;
+import dev.sorcha.peer.base.facts.Member;
+import dev.sorcha.peer.base.facts.MemberRow;
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.members.Roster;
-import dev.sorcha.peer.node.api.service.admin.NetworkAdmin.NotPossibleException;
-import dev.sorcha.peer.node.facts.InvitationStatus;
-import dev.sorcha.peer.node.facts.Member;
-import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.lifecycle.Errors;
-import dev.sorcha.peer.node.lifecycle.StageException;
-import dev.sorcha.peer.node.network.enrollment.JoinException;
+import dev.sorcha.peer.base.lifecycle.Errors;
+import dev.sorcha.peer.base.lifecycle.StageException;
+import dev.sorcha.peer.node.enrollment.JoinException;
 import java.util.Objects;
 
 /**

@@ -1,7 +1,6 @@
 /**
- * The embeddable node. {@link dev.sorcha.peer.node.PeerNode} is its public face, and {@code
- * Assembly} connects the modules behind it. Of the node's packages, only {@code embed} uses this
- * one.
+ * The whole node. The program and {@code embed} start a {@link dev.sorcha.peer.node.PeerNode}, and
+ * {@code Assembly} connects the modules behind it. Applications use only {@code embed}.
  */
 @NullMarked
 package dev.sorcha.peer.node;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.loop.CoreInbox;
+import dev.sorcha.peer.net.peerport.Wire;
 import dev.sorcha.peer.node.engine.Storage;
-import dev.sorcha.peer.node.loop.CoreInbox;
-import dev.sorcha.peer.node.peerport.Wire;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.keys.NodeIdentity;
+import dev.sorcha.peer.net.keys.NodeIdentity;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;

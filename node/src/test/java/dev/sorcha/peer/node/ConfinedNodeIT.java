@@ -3,13 +3,13 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.base.config.AddressSettings;
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.Exposure;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.SecuritySettings.Trust;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.config.AddressSettings;
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.config.Exposure;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.SecuritySettings.Trust;
 import dev.sorcha.peer.support.Checkout;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class ConfinedNodeIT {
 
   private static final Path SPECIFICATION =
       Checkout.file(
-          "adapters/base/src/test/resources/dev/sorcha/peer/node/config/original-appsettings.json");
+          "adapters/base/src/test/resources/dev/sorcha/peer/base/config/original-appsettings.json");
 
   @TempDir Path root;
 

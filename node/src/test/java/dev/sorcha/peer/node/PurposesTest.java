@@ -3,11 +3,11 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.Purpose;
-import dev.sorcha.peer.node.config.SecuritySettings;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.Purpose;
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.node.datadir.PurposeFile;
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.node.enrollment.Networks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

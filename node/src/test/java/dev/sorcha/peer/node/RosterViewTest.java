@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.sorcha.peer.base.facts.InvitationStatus;
+import dev.sorcha.peer.base.facts.MemberRow;
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.members.StatementSet;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.InvitationStatus;
-import dev.sorcha.peer.node.facts.MemberRow;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.facts.Setting;
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.facts.Setting;
+import dev.sorcha.peer.node.enrollment.Networks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

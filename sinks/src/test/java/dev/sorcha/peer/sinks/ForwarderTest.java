@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.api.service.reading.StartPoint;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.Verdict;
 import dev.sorcha.peer.client.internal.RetryAfter;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.sinks.DestinationException.Kind;
 import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class MqttChaosIT {
 
-  private static final String NODE = dev.sorcha.peer.node.Main.class.getName();
+  private static final String NODE = dev.sorcha.peer.app.Main.class.getName();
   private static final int SENSORS = 7;
 
   private enum Fault {

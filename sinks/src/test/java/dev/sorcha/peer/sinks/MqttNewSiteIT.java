@@ -3,9 +3,9 @@ package dev.sorcha.peer.sinks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.config.RepeatInterval;
-import dev.sorcha.peer.node.config.RetentionSettings;
-import dev.sorcha.peer.node.config.TopicSettings;
+import dev.sorcha.peer.base.config.RepeatInterval;
+import dev.sorcha.peer.base.config.RetentionSettings;
+import dev.sorcha.peer.base.config.TopicSettings;
 import dev.sorcha.peer.test.SinkNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;

@@ -49,7 +49,7 @@ final class Program implements AutoCloseable {
   static Program node(Path dataFolder, Path log) throws IOException {
     return java(
         log,
-        dev.sorcha.peer.node.Main.class.getName(),
+        dev.sorcha.peer.app.Main.class.getName(),
         "run",
         "--data-dir=" + dataFolder,
         "--listen-address=127.0.0.1",

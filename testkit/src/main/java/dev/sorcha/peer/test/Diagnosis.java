@@ -2,7 +2,7 @@ package dev.sorcha.peer.test;
 
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.faults.FaultInjector;
+import dev.sorcha.peer.net.faults.FaultInjector;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

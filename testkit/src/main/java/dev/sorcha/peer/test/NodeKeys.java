@@ -1,9 +1,9 @@
 package dev.sorcha.peer.test;
 
-import dev.sorcha.peer.node.config.ConfigException;
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.base.config.ConfigException;
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.NodeSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package dev.sorcha.peer.test;
 
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.client.PublishReceipt;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.net.faults.FaultInjector;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.faults.FaultInjector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;

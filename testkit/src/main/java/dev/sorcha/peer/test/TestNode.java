@@ -12,7 +12,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.local.LocalPeers;
-import dev.sorcha.peer.node.store.StoreException;
+import dev.sorcha.peer.store.StoreException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

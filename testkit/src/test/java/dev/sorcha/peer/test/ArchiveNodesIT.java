@@ -2,11 +2,11 @@ package dev.sorcha.peer.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.config.RetentionSettings;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.HistoryPhase;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.config.RetentionSettings;
-import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.store.Delivery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.base.config.ListenerSettings;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.NamedSubscriber;
 import dev.sorcha.peer.client.PeerClient;
@@ -12,8 +14,6 @@ import dev.sorcha.peer.client.Receipt;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
-import dev.sorcha.peer.node.config.ListenerSettings;
-import dev.sorcha.peer.node.config.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.sorcha.peer.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.sorcha.peer.node.cli.Cli;
-import dev.sorcha.peer.node.cli.terminal.Console;
+import dev.sorcha.peer.app.cli.Cli;
+import dev.sorcha.peer.app.cli.terminal.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -2,11 +2,11 @@ package dev.sorcha.peer.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.config.RepeatInterval;
+import dev.sorcha.peer.base.config.TopicSettings;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.client.ValueTable;
-import dev.sorcha.peer.node.config.RepeatInterval;
-import dev.sorcha.peer.node.config.TopicSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

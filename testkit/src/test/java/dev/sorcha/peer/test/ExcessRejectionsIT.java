@@ -3,15 +3,15 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.api.service.subscribers.SubscriberControl;
 import dev.sorcha.peer.client.FailurePolicy;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.client.TopicSubscriber;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.api.service.subscribers.SubscriberControl;
 import dev.sorcha.peer.node.local.LocalPeers;
-import dev.sorcha.peer.node.store.delivery.RejectionRows;
-import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.store.delivery.RejectionRows;
+import dev.sorcha.peer.store.sql.Sql;
 import java.io.IOException;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -2,12 +2,12 @@ package dev.sorcha.peer.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.core.model.LeafRights;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.keys.KeyFiles;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.authority.Authority;
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.net.keys.KeyFiles;
+import dev.sorcha.peer.net.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.authority.Authority;
+import dev.sorcha.peer.node.enrollment.Networks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

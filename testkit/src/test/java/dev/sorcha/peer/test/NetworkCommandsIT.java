@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.config.SecuritySettings;
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.base.config.SecuritySettings;
+import dev.sorcha.peer.node.enrollment.Networks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

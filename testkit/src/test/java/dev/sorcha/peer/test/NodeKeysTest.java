@@ -3,8 +3,8 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.sorcha.peer.node.config.AddressSettings;
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.base.config.AddressSettings;
+import dev.sorcha.peer.base.config.NodeSettings;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

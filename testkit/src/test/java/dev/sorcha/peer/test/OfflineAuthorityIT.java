@@ -3,11 +3,11 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.keys.NodeIdentity;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.authority.Authority;
-import dev.sorcha.peer.node.tls.PeerTls;
-import dev.sorcha.peer.node.tls.TrustRules;
+import dev.sorcha.peer.net.keys.NodeIdentity;
+import dev.sorcha.peer.net.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.authority.Authority;
+import dev.sorcha.peer.net.tls.PeerTls;
+import dev.sorcha.peer.net.tls.TrustRules;
 import dev.sorcha.peer.wire.communication.PeerCommunicationGrpc;
 import dev.sorcha.peer.wire.discovery.PeerDiscoveryGrpc;
 import dev.sorcha.peer.wire.transaction.TransactionDistributionGrpc;

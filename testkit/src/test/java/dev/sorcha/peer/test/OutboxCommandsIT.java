@@ -3,10 +3,10 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.app.cli.json.CliJson;
+import dev.sorcha.peer.app.cli.terminal.ExitCode;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.OutboxConfig;
-import dev.sorcha.peer.node.cli.json.CliJson;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.app.cli.terminal.ExitCode;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Roles;
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.store.Delivery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package dev.sorcha.peer.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.sorcha.peer.node.cli.terminal.ExitCode;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.SecuritySettings;
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.app.cli.terminal.ExitCode;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.SecuritySettings;
+import dev.sorcha.peer.node.enrollment.Networks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

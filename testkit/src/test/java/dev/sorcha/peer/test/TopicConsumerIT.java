@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.api.service.reading.StartPoint;
 import dev.sorcha.peer.client.Delivery;
 import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.NamedSubscriber;
@@ -15,7 +16,6 @@ import dev.sorcha.peer.client.RemovedSubscriber;
 import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.client.TopicSubscriber;
 import dev.sorcha.peer.node.NodeServices;
-import dev.sorcha.peer.node.api.service.reading.StartPoint;
 import dev.sorcha.peer.node.local.LocalPeers;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,11 +5,11 @@ import static dev.sorcha.peer.core.model.Transport.GRPC_STREAM;
 import static dev.sorcha.peer.core.model.Transport.REST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.Transport;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.SecuritySettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -6,7 +6,6 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Timer;
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Times;
 import java.time.Duration;

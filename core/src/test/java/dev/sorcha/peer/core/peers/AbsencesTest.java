@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.NodeStatus.Absent;
 import dev.sorcha.peer.core.boundary.NodeStatus.Presence;
 import dev.sorcha.peer.core.boundary.NodeStatus.Signs;
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.peers.PeersFixture.Conduct;

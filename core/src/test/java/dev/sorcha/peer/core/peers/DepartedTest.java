@@ -7,7 +7,6 @@ import static dev.sorcha.peer.core.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.StoredPeer;
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.peers.PeersFixture.Conduct;

@@ -11,7 +11,6 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Timer;
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.peers.PeersFixture.Conduct;

@@ -8,7 +8,6 @@ import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.StoredState;
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;

@@ -6,7 +6,6 @@ import static dev.sorcha.peer.core.Samples.peer;
 import static dev.sorcha.peer.core.peers.PeersFixture.Conduct.ANSWERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.PeerInfo;
 import java.time.Duration;
 import java.util.List;

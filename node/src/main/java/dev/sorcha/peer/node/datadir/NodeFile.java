@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.datadir;
 
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.store.disk.FileIdentity;
+import dev.sorcha.peer.store.disk.FileIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.datadir;
 
-import dev.sorcha.peer.node.config.Purpose;
-import dev.sorcha.peer.node.files.PrivateFile;
+import dev.sorcha.peer.base.config.Purpose;
+import dev.sorcha.peer.base.files.PrivateFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.datadir;
 
-import dev.sorcha.peer.node.api.auth.ApiToken;
-import dev.sorcha.peer.node.api.auth.TokenFile;
-import dev.sorcha.peer.node.keys.KeyFiles;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.authority.Authority;
+import dev.sorcha.peer.api.auth.ApiToken;
+import dev.sorcha.peer.api.auth.TokenFile;
+import dev.sorcha.peer.net.keys.KeyFiles;
+import dev.sorcha.peer.net.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.authority.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.embed;
 
+import dev.sorcha.peer.base.config.ConfigException;
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
-import dev.sorcha.peer.node.config.ConfigException;
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.node.local.LocalPeers;
 import java.net.URI;
 import java.nio.file.Path;

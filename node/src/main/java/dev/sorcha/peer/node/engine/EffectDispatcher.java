@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.engine;
 
+import dev.sorcha.peer.base.loop.EffectHandler;
 import dev.sorcha.peer.core.boundary.AddressSource;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.net.peerport.wiring.PeerTransport;
 import dev.sorcha.peer.node.history.HistoryService;
 import dev.sorcha.peer.node.logging.Journal;
-import dev.sorcha.peer.node.loop.EffectHandler;
-import dev.sorcha.peer.node.peerport.wiring.PeerTransport;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.util.function.Consumer;
 
 /** Passes each effect to the adapter that carries it out. */

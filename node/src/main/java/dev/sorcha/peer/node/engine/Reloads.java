@@ -1,17 +1,17 @@
 package dev.sorcha.peer.node.engine;
 
+import dev.sorcha.peer.base.config.LiveConfiguration;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.TrustedPeerLimits;
+import dev.sorcha.peer.base.facts.Reloaded;
+import dev.sorcha.peer.base.lifecycle.StartContext;
+import dev.sorcha.peer.base.loop.Mailbox;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LiveSettings;
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.node.config.LiveConfiguration;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.TrustedPeerLimits;
-import dev.sorcha.peer.node.facts.Reloaded;
-import dev.sorcha.peer.node.lifecycle.StartContext;
+import dev.sorcha.peer.net.trust.NetworkSetup;
 import dev.sorcha.peer.node.logging.Journal;
-import dev.sorcha.peer.node.loop.Mailbox;
-import dev.sorcha.peer.node.metrics.EventLines;
-import dev.sorcha.peer.node.trust.NetworkSetup;
+import dev.sorcha.peer.telemetry.metrics.EventLines;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,15 +1,15 @@
 package dev.sorcha.peer.node.engine;
 
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.lifecycle.StartContext;
+import dev.sorcha.peer.base.loop.Mailbox;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.health.Facts;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.lifecycle.StartContext;
-import dev.sorcha.peer.node.loop.Mailbox;
-import dev.sorcha.peer.node.store.Delivery;
-import dev.sorcha.peer.node.store.StoreConfig;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.store.location.DatabaseLocation;
+import dev.sorcha.peer.store.Delivery;
+import dev.sorcha.peer.store.StoreConfig;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.store.location.DatabaseLocation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.sorcha.peer.node.health;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.sorcha.peer.base.facts.DisplayNames;
+import dev.sorcha.peer.base.files.PrivateFile;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.DisplayNames;
-import dev.sorcha.peer.node.files.PrivateFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.facts.Gap;
+import dev.sorcha.peer.base.facts.KnownGaps;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.health.Facts;
-import dev.sorcha.peer.node.facts.Gap;
-import dev.sorcha.peer.node.facts.KnownGaps;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

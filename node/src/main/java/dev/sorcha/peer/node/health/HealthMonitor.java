@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.loop.IdleThrottle;
 import dev.sorcha.peer.core.health.Board;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.Rules;
-import dev.sorcha.peer.node.loop.IdleThrottle;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

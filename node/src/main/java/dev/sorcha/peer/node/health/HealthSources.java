@@ -1,14 +1,14 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.loop.EventLoop;
 import dev.sorcha.peer.core.health.Facts;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.loop.EventLoop;
-import dev.sorcha.peer.node.peering.PeerNetwork;
-import dev.sorcha.peer.node.store.disk.DataDirectory;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.topics.Topics;
-import dev.sorcha.peer.node.trust.TrustMaintenance;
-import dev.sorcha.peer.node.values.Values;
+import dev.sorcha.peer.net.peering.PeerNetwork;
+import dev.sorcha.peer.net.trust.TrustMaintenance;
+import dev.sorcha.peer.store.disk.DataDirectory;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.topics.Topics;
+import dev.sorcha.peer.values.Values;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.health;
 
-import dev.sorcha.peer.node.keys.ServerCertificate;
+import dev.sorcha.peer.net.keys.ServerCertificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

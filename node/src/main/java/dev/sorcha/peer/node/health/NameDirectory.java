@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.facts.DisplayNames;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
-import dev.sorcha.peer.node.facts.DisplayNames;
-import dev.sorcha.peer.node.tls.TrustRules;
+import dev.sorcha.peer.net.tls.TrustRules;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;

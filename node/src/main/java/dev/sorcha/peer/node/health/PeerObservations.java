@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.loop.ClockSteps;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -10,9 +11,8 @@ import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.loop.ClockSteps;
-import dev.sorcha.peer.node.peerport.carrier.ProxyErrors;
-import dev.sorcha.peer.node.peerport.link.ClockOffset;
+import dev.sorcha.peer.net.peerport.carrier.ProxyErrors;
+import dev.sorcha.peer.net.peerport.link.ClockOffset;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.files.PrivateFile;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.files.PrivateFile;
-import dev.sorcha.peer.node.topics.publishing.EnvelopeOutbox;
+import dev.sorcha.peer.topics.publishing.EnvelopeOutbox;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.loop.Mailbox;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.loop.Mailbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

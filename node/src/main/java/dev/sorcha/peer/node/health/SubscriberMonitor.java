@@ -1,12 +1,12 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.facts.Resource;
+import dev.sorcha.peer.base.facts.Subscriber;
+import dev.sorcha.peer.base.loop.IdleThrottle;
 import dev.sorcha.peer.core.health.Facts;
-import dev.sorcha.peer.node.facts.Resource;
-import dev.sorcha.peer.node.facts.Subscriber;
-import dev.sorcha.peer.node.loop.IdleThrottle;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.delivery.CountedRejections;
-import dev.sorcha.peer.node.store.delivery.RejectionRows;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.delivery.CountedRejections;
+import dev.sorcha.peer.store.delivery.RejectionRows;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.facts.Subscriber;
 import dev.sorcha.peer.core.health.Facts;
-import dev.sorcha.peer.node.facts.Subscriber;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

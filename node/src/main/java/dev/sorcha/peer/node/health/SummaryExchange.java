@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.health;
 
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.loop.Mailbox;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.Report;
@@ -9,9 +11,7 @@ import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.OwnSummary;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.loop.Mailbox;
-import dev.sorcha.peer.node.peerport.Traffic;
+import dev.sorcha.peer.net.peerport.Traffic;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.history;
 
+import dev.sorcha.peer.base.loop.InputObserver;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
@@ -7,7 +8,6 @@ import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.loop.InputObserver;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.OptionalInstant;
-import dev.sorcha.peer.node.store.ReplayLimit;
+import dev.sorcha.peer.store.ReplayLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

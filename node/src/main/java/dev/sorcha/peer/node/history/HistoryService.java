@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.history;
 
+import dev.sorcha.peer.base.loop.ClockSteps;
+import dev.sorcha.peer.base.loop.NodeClock;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogMemory;
-import dev.sorcha.peer.node.loop.ClockSteps;
-import dev.sorcha.peer.node.loop.NodeClock;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.HubReading;
 import dev.sorcha.peer.core.boundary.LeafQuery;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.topics.leaves.LeafProgress;
+import dev.sorcha.peer.topics.leaves.LeafProgress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.topics.Topics;
+import dev.sorcha.peer.topics.Topics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

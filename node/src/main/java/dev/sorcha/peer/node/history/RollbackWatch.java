@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.history;
 
+import dev.sorcha.peer.base.facts.Gap;
+import dev.sorcha.peer.base.facts.KnownGaps;
+import dev.sorcha.peer.base.loop.InputObserver;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Gap;
-import dev.sorcha.peer.node.facts.KnownGaps;
-import dev.sorcha.peer.node.loop.InputObserver;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import dev.sorcha.peer.core.history.serving.ClockJumps;
 import dev.sorcha.peer.core.history.serving.LogView;
 import dev.sorcha.peer.core.model.Times;
 import dev.sorcha.peer.node.history.upgrade.EarlierHistory;
-import dev.sorcha.peer.node.topics.leaves.SlowPeriods;
+import dev.sorcha.peer.topics.leaves.SlowPeriods;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

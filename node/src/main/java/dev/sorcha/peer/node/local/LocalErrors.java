@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node.local;
 
+import dev.sorcha.peer.api.service.ApiException;
+import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.client.Gap;
 import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
-import dev.sorcha.peer.node.api.service.ApiException;
-import dev.sorcha.peer.node.api.service.ErrorCode;
 import java.util.concurrent.Callable;
 
 /** Gives calls to the services of a node the errors that the HTTP API would give them. */
@@ -45,7 +45,7 @@ final class LocalErrors {
         error.gap().map(LocalErrors::gap));
   }
 
-  static Gap gap(dev.sorcha.peer.node.facts.Gap gap) {
+  static Gap gap(dev.sorcha.peer.base.facts.Gap gap) {
     return new Gap(gap.after(), gap.through(), gap.cause().word());
   }
 

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.local;
 
+import dev.sorcha.peer.api.Services;
+import dev.sorcha.peer.api.service.publishing.Uploads;
 import dev.sorcha.peer.node.NodeServices;
 import dev.sorcha.peer.node.PeerNode;
-import dev.sorcha.peer.node.api.Services;
-import dev.sorcha.peer.node.api.service.publishing.Uploads;
 
 /** What a connection needs of a node in this process. */
 record LocalNode(Services services, Uploads uploads, LocalErrors errors) {

@@ -1,17 +1,17 @@
 package dev.sorcha.peer.node.local;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.sorcha.peer.api.model.ValueJson;
+import dev.sorcha.peer.api.service.values.SeenTable;
+import dev.sorcha.peer.api.service.values.ValueTables;
 import dev.sorcha.peer.client.NodeCalls.TableUpdate;
 import dev.sorcha.peer.client.ValueTable;
 import dev.sorcha.peer.client.ValuesReceipt;
-import dev.sorcha.peer.node.api.model.ValueJson;
-import dev.sorcha.peer.node.api.service.values.SeenTable;
-import dev.sorcha.peer.node.api.service.values.ValueTables;
-import dev.sorcha.peer.node.values.Entry;
-import dev.sorcha.peer.node.values.Table;
-import dev.sorcha.peer.node.values.TableJson;
-import dev.sorcha.peer.node.values.Values;
-import dev.sorcha.peer.node.values.Write;
+import dev.sorcha.peer.values.Entry;
+import dev.sorcha.peer.values.Table;
+import dev.sorcha.peer.values.TableJson;
+import dev.sorcha.peer.values.Values;
+import dev.sorcha.peer.values.Write;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

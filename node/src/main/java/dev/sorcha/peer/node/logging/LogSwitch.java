@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.logging;
 
-import dev.sorcha.peer.node.api.service.admin.LogLevel;
+import dev.sorcha.peer.api.service.admin.LogLevel;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node.monitoring;
 
-import dev.sorcha.peer.node.lifecycle.Errors;
-import dev.sorcha.peer.node.lifecycle.StageLog;
-import dev.sorcha.peer.node.metrics.Metrics;
-import dev.sorcha.peer.node.metrics.MetricsExport;
-import dev.sorcha.peer.node.otlp.OtlpNode;
-import dev.sorcha.peer.node.otlp.OtlpSettings;
+import dev.sorcha.peer.base.lifecycle.Errors;
+import dev.sorcha.peer.base.lifecycle.StageLog;
+import dev.sorcha.peer.telemetry.metrics.Metrics;
+import dev.sorcha.peer.telemetry.metrics.MetricsExport;
+import dev.sorcha.peer.telemetry.otlp.OtlpNode;
+import dev.sorcha.peer.telemetry.otlp.OtlpSettings;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;

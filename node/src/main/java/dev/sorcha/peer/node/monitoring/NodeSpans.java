@@ -1,14 +1,14 @@
 package dev.sorcha.peer.node.monitoring;
 
+import dev.sorcha.peer.api.service.ApiCallObserver;
+import dev.sorcha.peer.base.lifecycle.Errors;
+import dev.sorcha.peer.base.lifecycle.StageLog;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.api.service.ApiCallObserver;
-import dev.sorcha.peer.node.lifecycle.Errors;
-import dev.sorcha.peer.node.lifecycle.StageLog;
-import dev.sorcha.peer.node.metrics.Metrics;
-import dev.sorcha.peer.node.otlp.OtlpNode;
-import dev.sorcha.peer.node.tracing.Tracing;
-import dev.sorcha.peer.node.tracing.TracingSettings;
-import dev.sorcha.peer.node.trail.TxSteps;
+import dev.sorcha.peer.telemetry.metrics.Metrics;
+import dev.sorcha.peer.telemetry.otlp.OtlpNode;
+import dev.sorcha.peer.telemetry.tracing.Tracing;
+import dev.sorcha.peer.telemetry.tracing.TracingSettings;
+import dev.sorcha.peer.telemetry.trail.TxSteps;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package dev.sorcha.peer.node.origins;
 
+import dev.sorcha.peer.base.facts.Admission;
+import dev.sorcha.peer.base.facts.Member;
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Admission;
-import dev.sorcha.peer.node.facts.Member;
-import dev.sorcha.peer.node.keys.PeerIds;
-import dev.sorcha.peer.node.network.authority.MemberCertificate;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.tls.TrustRules;
-import dev.sorcha.peer.node.topics.order.KeyStatus;
-import dev.sorcha.peer.node.topics.order.KeyValidity;
+import dev.sorcha.peer.net.keys.PeerIds;
+import dev.sorcha.peer.net.network.authority.MemberCertificate;
+import dev.sorcha.peer.net.tls.TrustRules;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.topics.order.KeyStatus;
+import dev.sorcha.peer.topics.order.KeyValidity;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;

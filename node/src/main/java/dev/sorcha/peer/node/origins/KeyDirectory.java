@@ -1,15 +1,15 @@
 package dev.sorcha.peer.node.origins;
 
+import dev.sorcha.peer.base.facts.Admission;
+import dev.sorcha.peer.base.facts.Member;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Admission;
-import dev.sorcha.peer.node.facts.Member;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.engine.SigningKeyStore;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.tls.TrustRules;
-import dev.sorcha.peer.node.topics.order.Origin;
-import dev.sorcha.peer.node.trust.NetworkSetup;
+import dev.sorcha.peer.net.tls.TrustRules;
+import dev.sorcha.peer.net.trust.NetworkSetup;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.engine.SigningKeyStore;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.topics.order.Origin;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.origins;
 
-import dev.sorcha.peer.node.topics.order.KeyStatus;
-import dev.sorcha.peer.node.topics.order.KeyValidity;
+import dev.sorcha.peer.topics.order.KeyStatus;
+import dev.sorcha.peer.topics.order.KeyValidity;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

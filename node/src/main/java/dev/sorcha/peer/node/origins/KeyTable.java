@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.origins;
 
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.store.engine.SigningKeyStore;
+import dev.sorcha.peer.store.engine.SigningKeyStore;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

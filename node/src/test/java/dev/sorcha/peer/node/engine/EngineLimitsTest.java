@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.gossip.GossipConfig;
-import dev.sorcha.peer.node.store.StoreConfig;
+import dev.sorcha.peer.store.StoreConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,10 +2,10 @@ package dev.sorcha.peer.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.net.keys.NodeIdentity;
 import dev.sorcha.peer.node.Certificates;
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.keys.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

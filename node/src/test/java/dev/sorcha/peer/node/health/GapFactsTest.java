@@ -2,13 +2,13 @@ package dev.sorcha.peer.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.facts.Gap;
+import dev.sorcha.peer.base.facts.KnownGaps;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Gap;
-import dev.sorcha.peer.node.facts.KnownGaps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -19,7 +19,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transport;
-import dev.sorcha.peer.node.peerport.link.ClockOffset;
+import dev.sorcha.peer.net.peerport.link.ClockOffset;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.sorcha.peer.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.facts.Subscriber;
 import dev.sorcha.peer.core.health.Facts;
-import dev.sorcha.peer.node.facts.Subscriber;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,16 +2,16 @@ package dev.sorcha.peer.node.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.config.RetentionSettings;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.Nodes;
-import dev.sorcha.peer.node.config.RetentionSettings;
-import dev.sorcha.peer.node.store.StoreConfig;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.StoreConfig;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

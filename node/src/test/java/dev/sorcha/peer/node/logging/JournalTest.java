@@ -2,10 +2,10 @@ package dev.sorcha.peer.node.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.facts.LoggedEvent;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.facts.LoggedEvent;
-import dev.sorcha.peer.node.store.events.EventFile;
+import dev.sorcha.peer.store.events.EventFile;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import dev.sorcha.peer.node.api.service.admin.LogLevel;
+import dev.sorcha.peer.api.service.admin.LogLevel;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;

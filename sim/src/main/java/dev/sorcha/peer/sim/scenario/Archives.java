@@ -1,7 +1,7 @@
 package dev.sorcha.peer.sim.scenario;
 
 import dev.sorcha.peer.core.history.HistoryConfig;
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;
 import dev.sorcha.peer.sim.world.Digest;

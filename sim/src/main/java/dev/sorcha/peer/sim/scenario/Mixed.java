@@ -1,11 +1,11 @@
 package dev.sorcha.peer.sim.scenario;
 
 import dev.sorcha.peer.core.gossip.GossipConfig;
-import dev.sorcha.peer.core.membership.MembershipConfig;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transport;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;
 import dev.sorcha.peer.sim.world.Digest;

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.sim.world;
 
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import java.util.List;
 
 /**

@@ -4,7 +4,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.guard.LimitsConfig;
 import dev.sorcha.peer.core.link.LinkConfig;
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import java.util.Optional;
 

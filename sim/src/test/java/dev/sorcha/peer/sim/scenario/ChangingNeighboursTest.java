@@ -6,7 +6,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.link.LinkConfig;
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;

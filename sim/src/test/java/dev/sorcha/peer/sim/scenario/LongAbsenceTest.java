@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.history.HistoryConfig;
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
 import dev.sorcha.peer.sim.world.Addresses;
 import dev.sorcha.peer.sim.world.Cast;

@@ -1,12 +1,12 @@
 package dev.sorcha.peer.browser;
 
+import dev.sorcha.peer.base.config.ConfigException;
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.facts.Setting;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.trace.TraceConfig;
-import dev.sorcha.peer.node.config.ConfigException;
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.facts.Setting;
 import dev.sorcha.peer.test.BrowserNodes;
 import dev.sorcha.peer.test.TestNetwork;
 import dev.sorcha.peer.test.TestNode;

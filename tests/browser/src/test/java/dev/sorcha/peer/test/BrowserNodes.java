@@ -1,7 +1,7 @@
 package dev.sorcha.peer.test;
 
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.node.PeerNode;
-import dev.sorcha.peer.node.config.NodeSettings;
 import java.util.function.BiConsumer;
 
 /** Gives the tests of the dashboard the internals that the test kit hides from applications. */

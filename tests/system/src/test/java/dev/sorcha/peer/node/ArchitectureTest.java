@@ -20,14 +20,15 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
-import dev.sorcha.peer.node.store.Delivery;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
-import dev.sorcha.peer.node.topics.envelope.MessageMarks;
-import dev.sorcha.peer.node.values.Table;
-import dev.sorcha.peer.node.values.TableId;
-import dev.sorcha.peer.node.values.TableJson;
-import dev.sorcha.peer.node.values.TableMessage;
-import dev.sorcha.peer.node.values.ValueRule;
+import dev.sorcha.peer.app.Main;
+import dev.sorcha.peer.store.Delivery;
+import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.topics.envelope.MessageMarks;
+import dev.sorcha.peer.values.Table;
+import dev.sorcha.peer.values.TableId;
+import dev.sorcha.peer.values.TableJson;
+import dev.sorcha.peer.values.TableMessage;
+import dev.sorcha.peer.values.ValueRule;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Guards the dependencies between packages, and the purity of the core: the same seed must give the
@@ -67,7 +69,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class ArchitectureTest {
   private static final String ROOT = "dev.sorcha.peer";
   private static final String CORE = ROOT + ".core";
-  private static final String NODE = ROOT + ".node";
+  private static final String BASE = ROOT + ".base";
+  private static final String TELEMETRY = ROOT + ".telemetry";
 
   static final List<String> MACHINES =
       List.of(
@@ -118,7 +121,7 @@ final class ArchitectureTest {
           TimerTask.class);
 
   private static final Pattern TEST_OR_GENERATED =
-      Pattern.compile(".*(-tests\\.jar|/peer/(support|wire)/).*");
+      Pattern.compile(".*(-tests\\.jar|/peer/(support/|wire/(?!sockets/))).*");
 
   private static final JavaClasses ALL =
       new ClassFileImporter()
@@ -135,6 +138,36 @@ final class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(equivalentTo(Main.class), alwaysTrue()));
+  }
+
+  /** An import shows its module. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "core",
+        "base",
+        "store",
+        "topics",
+        "values",
+        "net",
+        "api",
+        "telemetry",
+        "node",
+        "app",
+        "sim",
+        "client"
+      })
+  void moduleHasItsOwnPackageRoot(String module) {
+    DescribedPredicate<JavaClass> inModule =
+        describe(
+            "are in the module " + module,
+            type ->
+                type.getSource()
+                    .orElseThrow()
+                    .getUri()
+                    .toString()
+                    .contains("/" + module + "/target/"));
+    check(classes().that(inModule).should().resideInAPackage(ROOT + "." + module + ".."));
   }
 
   /** Excludes I/O, threads, locks, loggers and libraries: only these packages are allowed. */
@@ -256,9 +289,6 @@ final class ArchitectureTest {
     String itself = CORE + "." + machine;
     String other =
         switch (machine) {
-          // The settings of the peer table have a package of their own, because its name is
-          // released.
-          case "peers" -> CORE + ".membership";
           // What these two need only for peers without a log is kept apart, and knows neither.
           case "gossip", "reconcile" -> CORE + ".fallback";
           // A leaf reads its hub like a log.
@@ -271,7 +301,7 @@ final class ArchitectureTest {
   /** The rules get their facts as values, so that table tests can cover them. */
   @Test
   void decisionsAboutOrderAndHolesUseNoSqlThreadOrFuture() {
-    String rules = NODE + ".topics.order";
+    String rules = ROOT + ".topics.order";
     check(
         classes()
             .that()
@@ -310,17 +340,17 @@ final class ArchitectureTest {
 
   @Test
   void theLoopKnowsOnlyTheCoreAndItsThread() {
-    knowsOfOurs(NODE + ".loop", List.of(NODE + ".loop", NODE + ".worker", CORE));
+    knowsOfOurs(BASE + ".loop", List.of(BASE + ".loop", BASE + ".worker", CORE));
   }
 
   @Test
   void theTrailKnowsOnlyTheCoreAndFacts() {
-    knowsOfOurs(NODE + ".trail", List.of(NODE + ".trail", NODE + ".facts", CORE));
+    knowsOfOurs(TELEMETRY + ".trail", List.of(TELEMETRY + ".trail", BASE + ".facts", CORE));
   }
 
   @Test
   void otlpKnowsOnlyTheCore() {
-    knowsOfOurs(NODE + ".otlp", List.of(NODE + ".otlp", CORE));
+    knowsOfOurs(TELEMETRY + ".otlp", List.of(TELEMETRY + ".otlp", CORE));
   }
 
   /**
@@ -332,7 +362,7 @@ final class ArchitectureTest {
     check(
         noClasses()
             .that()
-            .resideInAnyPackage(NODE + ".api..", NODE + ".metrics..", NODE + ".tracing..")
+            .resideInAnyPackage(ROOT + ".api..", TELEMETRY + ".metrics..", TELEMETRY + ".tracing..")
             .and()
             .haveNameNotMatching(
                 ".*\\.(Delivered|Network(Routes|StatusRoute|Json)|(Invitation|LogLevel)Json|SurroundingGauges)(\\$.*)?")

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.store.backup.Backup;
-import dev.sorcha.peer.node.store.backup.Restore;
+import dev.sorcha.peer.store.backup.Backup;
+import dev.sorcha.peer.store.backup.Restore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;

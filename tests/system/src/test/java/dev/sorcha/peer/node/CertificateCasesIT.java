@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.loop.CoreInbox;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Direction;
 import dev.sorcha.peer.core.boundary.Effect;
@@ -15,16 +16,15 @@ import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transport;
+import dev.sorcha.peer.net.keys.NodeIdentity;
+import dev.sorcha.peer.net.network.authority.StatementStore;
+import dev.sorcha.peer.net.peerport.TestOptions;
+import dev.sorcha.peer.net.peerport.wiring.PeerPort;
+import dev.sorcha.peer.net.tls.NoRules;
+import dev.sorcha.peer.net.tls.PeerTls;
+import dev.sorcha.peer.net.tls.TrustRules;
 import dev.sorcha.peer.node.Certificates.Authority;
 import dev.sorcha.peer.node.Certificates.Wish;
-import dev.sorcha.peer.node.keys.NodeIdentity;
-import dev.sorcha.peer.node.loop.CoreInbox;
-import dev.sorcha.peer.node.network.authority.StatementStore;
-import dev.sorcha.peer.node.peerport.TestOptions;
-import dev.sorcha.peer.node.peerport.wiring.PeerPort;
-import dev.sorcha.peer.node.tls.NoRules;
-import dev.sorcha.peer.node.tls.PeerTls;
-import dev.sorcha.peer.node.tls.TrustRules;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -408,7 +408,7 @@ final class CertificateCasesIT {
   @Test
   void removedMemberIsRefusedOnItsNextConnection() throws Exception {
     var authority =
-        dev.sorcha.peer.node.network.authority.Authority.create(
+        dev.sorcha.peer.net.network.authority.Authority.create(
             "acme", here.resolve("ca.key"), here.resolve("ca.crt"), new char[0], Instant.now());
     NodeIdentity self = issued(authority, "first");
     NodeIdentity thief = issued(authority, "thief");
@@ -439,7 +439,7 @@ final class CertificateCasesIT {
   }
 
   private NodeIdentity issued(
-      dev.sorcha.peer.node.network.authority.Authority authority, String name) throws Exception {
+      dev.sorcha.peer.net.network.authority.Authority authority, String name) throws Exception {
     KeyPair key = Certificates.ec("secp256r1");
     return Certificates.identity(
         key,

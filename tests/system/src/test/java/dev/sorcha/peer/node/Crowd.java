@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import dev.sorcha.peer.support.Command;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.api.Bearer;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.api.Bearer;
-import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.wire.node.v1.DrainRequest;
 import dev.sorcha.peer.wire.node.v1.DrainResponse;

@@ -3,12 +3,12 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.config.SecuritySettings;
-import dev.sorcha.peer.node.store.Delivery;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.Delivery;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,11 +3,11 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.link.LadderConfig;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.Transport;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.facts.Gap;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.store.Delivery;
 import dev.sorcha.peer.seeds.Seeds;
+import dev.sorcha.peer.store.Delivery;
 import dev.sorcha.peer.support.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.config.AddressSettings;
-import dev.sorcha.peer.node.config.FrontEndSettings;
-import dev.sorcha.peer.node.config.IpRange;
+import dev.sorcha.peer.base.config.AddressSettings;
+import dev.sorcha.peer.base.config.FrontEndSettings;
+import dev.sorcha.peer.base.config.IpRange;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
 import dev.sorcha.peer.support.OpenSsl;

@@ -3,9 +3,9 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.boundary.Change;
-import dev.sorcha.peer.node.store.StoreConfig;
-import dev.sorcha.peer.node.store.engine.OpenStore;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.StoreConfig;
+import dev.sorcha.peer.store.engine.OpenStore;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;

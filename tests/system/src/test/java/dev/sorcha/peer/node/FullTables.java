@@ -1,14 +1,14 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.base.facts.ShareOwner;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.StoredPeer;
 import dev.sorcha.peer.core.boundary.StoredPeer.Standing;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.facts.ShareOwner;
-import dev.sorcha.peer.node.store.StoreConfig;
-import dev.sorcha.peer.node.store.disk.FileNames;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.StoreConfig;
+import dev.sorcha.peer.store.disk.FileNames;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

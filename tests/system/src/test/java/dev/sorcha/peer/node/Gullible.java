@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.base.loop.CoreInbox;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Response;
-import dev.sorcha.peer.node.loop.CoreInbox;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;

@@ -3,8 +3,8 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.peerport.wiring.LimitedPort;
-import dev.sorcha.peer.node.peerport.wiring.PeerPort;
+import dev.sorcha.peer.net.peerport.wiring.LimitedPort;
+import dev.sorcha.peer.net.peerport.wiring.PeerPort;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;

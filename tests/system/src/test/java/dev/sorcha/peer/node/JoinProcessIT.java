@@ -3,7 +3,7 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.node.enrollment.Networks;
 import dev.sorcha.peer.ports.Ports;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -14,7 +14,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.Transport;
-import dev.sorcha.peer.node.keys.NodeIdentity;
+import dev.sorcha.peer.net.keys.NodeIdentity;
 import dev.sorcha.peer.ports.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

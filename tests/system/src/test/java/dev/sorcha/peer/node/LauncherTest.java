@@ -54,7 +54,7 @@ final class LauncherTest {
 
     assertThat(startReadOnly())
         .contains("running the last build", "pom.xml is newer")
-        .endsWith(" dev.sorcha.peer.node.Main version\n0");
+        .endsWith(" dev.sorcha.peer.app.Main version\n0");
   }
 
   @Test
@@ -78,7 +78,7 @@ final class LauncherTest {
 
     assertThat(start(List.of(home + "/sorcha-peer", command)))
         .contains(" -XX:AOTCache=" + home + "/target/caches/" + cache + ".aot ")
-        .endsWith(" dev.sorcha.peer.node.Main " + command + "\n0")
+        .endsWith(" dev.sorcha.peer.app.Main " + command + "\n0")
         .doesNotContain(".jar");
   }
 
@@ -90,7 +90,7 @@ final class LauncherTest {
 
     assertThat(start(List.of(home + "/sorcha-peer", "status")))
         .doesNotContain("AOTCache")
-        .endsWith(" dev.sorcha.peer.node.Main status\n0");
+        .endsWith(" dev.sorcha.peer.app.Main status\n0");
   }
 
   @Test
@@ -105,7 +105,7 @@ final class LauncherTest {
     assertThat(output)
         .contains("building, because pom.xml is newer", "without start-up caches")
         .doesNotContain("making the", "AOTCache")
-        .endsWith(" dev.sorcha.peer.node.Main version\n0");
+        .endsWith(" dev.sorcha.peer.app.Main version\n0");
     assertThat(home.resolve("target/build.log"))
         .content()
         .contains("package")
@@ -172,7 +172,7 @@ final class LauncherTest {
 
     assertThat(start(List.of("env", "SORCHA_PEER_BUILD=never", home + "/sorcha-peer", "version")))
         .doesNotContain("building")
-        .endsWith(" dev.sorcha.peer.node.Main version\n0");
+        .endsWith(" dev.sorcha.peer.app.Main version\n0");
   }
 
   @Test

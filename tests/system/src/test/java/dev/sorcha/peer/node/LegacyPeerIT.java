@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.ports.Ports;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.OpenSsl;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.api.Bearer;
-import dev.sorcha.peer.node.config.ListenerSettings;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.keys.KeyFiles;
+import dev.sorcha.peer.api.Bearer;
+import dev.sorcha.peer.base.config.ListenerSettings;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.net.keys.KeyFiles;
 import dev.sorcha.peer.wire.node.v1.GetNodeRequest;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.ManagedChannel;

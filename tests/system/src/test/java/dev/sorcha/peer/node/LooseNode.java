@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.store.engine.LooseStore;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.store.engine.LooseStore;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -3,13 +3,13 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.app.cli.CommandRun;
+import dev.sorcha.peer.base.config.AddressSettings;
+import dev.sorcha.peer.base.config.SecuritySettings;
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.cli.CommandRun;
-import dev.sorcha.peer.node.config.AddressSettings;
-import dev.sorcha.peer.node.config.SecuritySettings;
-import dev.sorcha.peer.node.facts.Gap;
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.node.enrollment.Networks;
 import dev.sorcha.peer.ports.Ports;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.sorcha.peer.node.api.Bearer;
+import dev.sorcha.peer.api.Bearer;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import io.grpc.ManagedChannel;

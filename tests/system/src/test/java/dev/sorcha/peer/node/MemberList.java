@@ -2,10 +2,10 @@ package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.authority.Authority;
-import dev.sorcha.peer.node.network.authority.StatementStore;
-import dev.sorcha.peer.node.network.enrollment.Networks;
+import dev.sorcha.peer.net.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.authority.Authority;
+import dev.sorcha.peer.net.network.authority.StatementStore;
+import dev.sorcha.peer.node.enrollment.Networks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.support.ApiClient;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.Histogram;
@@ -156,7 +156,7 @@ final class MetricsExportIT {
   @Test
   void missingCollectorIsLoggedOnce() throws Exception {
     Logger logger =
-        (Logger) LoggerFactory.getLogger("dev.sorcha.peer.node.metrics.WatchedMetricExporter");
+        (Logger) LoggerFactory.getLogger("dev.sorcha.peer.telemetry.metrics.WatchedMetricExporter");
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     logger.addAppender(lines);

@@ -72,7 +72,7 @@ public final class NodeProcess implements AutoCloseable {
         new Program(
             List.of("-XX:TieredStopAtLevel=1"),
             System.getProperty("java.class.path"),
-            "dev.sorcha.peer.node.Main");
+            "dev.sorcha.peer.app.Main");
 
     /** The program with the options of the start script, except its start-up cache. */
     static final Program AS_INSTALLED =

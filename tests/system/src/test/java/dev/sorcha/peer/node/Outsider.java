@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.keys.NodeIdentity;
+import dev.sorcha.peer.net.keys.NodeIdentity;
 import dev.sorcha.peer.wire.communication.MessageType;
 import dev.sorcha.peer.wire.communication.PeerCommunicationGrpc;
 import dev.sorcha.peer.wire.communication.PeerMessage;

@@ -3,9 +3,9 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.core.membership.MembershipConfig;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.core.peers.MembershipConfig;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

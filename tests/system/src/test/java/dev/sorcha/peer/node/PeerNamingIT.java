@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.sorcha.peer.app.cli.CommandRun;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.core.model.Transport;
-import dev.sorcha.peer.node.cli.CommandRun;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.SecuritySettings;
 import dev.sorcha.peer.support.OpenSsl;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node;
 
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.node.keys.NodeIdentity;
+import dev.sorcha.peer.net.keys.NodeIdentity;
 import dev.sorcha.peer.support.TcpRelay;
 import dev.sorcha.peer.support.TestTls;
 import java.io.DataInputStream;

@@ -3,8 +3,8 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.store.log.StoredTransactions;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.store.log.StoredTransactions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

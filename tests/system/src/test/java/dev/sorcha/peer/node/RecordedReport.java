@@ -2,11 +2,11 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.config.AddressSettings;
-import dev.sorcha.peer.node.config.ConfigException;
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.base.config.AddressSettings;
+import dev.sorcha.peer.base.config.ConfigException;
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;

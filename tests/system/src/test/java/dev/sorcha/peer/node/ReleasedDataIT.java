@@ -2,8 +2,8 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.store.Delivery;
-import dev.sorcha.peer.node.store.backup.Restore;
+import dev.sorcha.peer.store.Delivery;
+import dev.sorcha.peer.store.backup.Restore;
 import dev.sorcha.peer.support.ReleasedData;
 import java.nio.file.Path;
 import java.time.Duration;

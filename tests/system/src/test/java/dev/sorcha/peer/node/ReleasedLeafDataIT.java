@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.config.TopicSettings;
-import dev.sorcha.peer.node.network.Invitation;
-import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.base.config.TopicSettings;
+import dev.sorcha.peer.net.network.Invitation;
+import dev.sorcha.peer.net.network.PrivateNetwork;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.ReleasedData;
 import java.net.http.HttpRequest;

@@ -3,11 +3,11 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.sorcha.peer.app.cli.Cli;
+import dev.sorcha.peer.app.cli.terminal.Console;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.cli.Cli;
-import dev.sorcha.peer.node.cli.terminal.Console;
-import dev.sorcha.peer.node.store.Delivery;
+import dev.sorcha.peer.store.Delivery;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.ReleasedData;

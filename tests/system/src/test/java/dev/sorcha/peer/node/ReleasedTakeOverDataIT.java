@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.members.Roster;
-import dev.sorcha.peer.node.facts.Gap;
-import dev.sorcha.peer.node.network.Invitation;
-import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.Invitation;
+import dev.sorcha.peer.net.network.PrivateNetwork;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.network.Invitation;
-import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.Invitation;
+import dev.sorcha.peer.net.network.PrivateNetwork;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.ReleasedData;
 import java.net.http.HttpRequest;

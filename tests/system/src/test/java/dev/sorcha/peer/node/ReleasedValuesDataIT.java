@@ -7,7 +7,7 @@ import static dev.sorcha.peer.node.ReportedState.columns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.ReleasedData;
 import java.net.http.HttpRequest;

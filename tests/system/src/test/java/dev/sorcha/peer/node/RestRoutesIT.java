@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.keys.NodeIdentity;
-import dev.sorcha.peer.node.tls.OpenTrust;
+import dev.sorcha.peer.net.keys.NodeIdentity;
+import dev.sorcha.peer.net.tls.OpenTrust;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class RouterLabIT {
 
-  private static final String TRIAL = "dev.sorcha.peer.node.address.AddressTrial";
+  private static final String TRIAL = "dev.sorcha.peer.net.address.AddressTrial";
 
   @BeforeEach
   void lookForTheLab() {

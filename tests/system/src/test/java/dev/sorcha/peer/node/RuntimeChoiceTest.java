@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.network.Invitation;
+import dev.sorcha.peer.net.network.Invitation;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.app.service.NotifyListener;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.node.health.ConfigWarnings;
-import dev.sorcha.peer.node.service.NotifyListener;
 import dev.sorcha.peer.support.Command;
 import java.net.InetAddress;
 import java.net.ServerSocket;

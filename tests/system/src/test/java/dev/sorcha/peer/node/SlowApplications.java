@@ -2,8 +2,8 @@ package dev.sorcha.peer.node;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
-import dev.sorcha.peer.node.api.Bearer;
-import dev.sorcha.peer.node.peerport.RawHttp2;
+import dev.sorcha.peer.api.Bearer;
+import dev.sorcha.peer.net.peerport.RawHttp2;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import dev.sorcha.peer.wire.node.v1.SubmitRequest;
 import dev.sorcha.peer.wire.node.v1.SubmitResponse;

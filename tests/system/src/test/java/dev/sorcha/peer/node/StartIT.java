@@ -163,7 +163,7 @@ class StartIT {
     Path place = Files.createFile(root.resolve("juniper"));
     Process node =
         Command.of(Command.JAVA, "-XX:TieredStopAtLevel=1", "-cp", Command.CLASS_PATH)
-            .arguments("dev.sorcha.peer.node.Main", "run", "--config", file, "--data-dir", place)
+            .arguments("dev.sorcha.peer.app.Main", "run", "--config", file, "--data-dir", place)
             .arguments("--listen-address", "127.0.0.1")
             .separateErrors()
             .start();

@@ -38,12 +38,9 @@ final class StructureTest {
   /** About 40, so that a reader can take in a package at once. */
   private static final int MAX_CLASSES_IN_A_PACKAGE = 42;
 
-  /** These packages hold released types, which cannot move. */
-  private static final List<String> PROMISED_PACKAGES =
+  /** The client's names are documented, the boundary is one vocabulary, and gossip one machine. */
+  private static final List<String> LARGE_PACKAGES =
       List.of("peer/client", "core/boundary", "core/gossip");
-
-  /** Two releases have these types in different packages. */
-  private static final Set<String> RELEASED_TWICE = Set.of("Traffic.java", "Wire.java");
 
   private static final Pattern SEEDED = Pattern.compile("\\bSeeds\\.\\w+\\(|\\.forRandomSeeds\\(");
 
@@ -68,7 +65,7 @@ final class StructureTest {
         mainSources().stream()
             .filter(file -> !file.endsWith("package-info.java"))
             .map(file -> file.resolveSibling(""))
-            .filter(folder -> PROMISED_PACKAGES.stream().noneMatch(folder::endsWith))
+            .filter(folder -> LARGE_PACKAGES.stream().noneMatch(folder::endsWith))
             .collect(groupingBy(folder -> folder, counting()));
 
     assertThat(classes.entrySet())
@@ -89,7 +86,6 @@ final class StructureTest {
   void noTwoClassesOfAModuleShareAName() throws IOException {
     Map<String, List<Path>> byName =
         mainSources().stream()
-            .filter(file -> !RELEASED_TWICE.contains(file.getFileName().toString()))
             .filter(file -> !file.endsWith("package-info.java"))
             .collect(groupingBy(file -> moduleOf(file) + " " + file.getFileName()));
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.api.Bearer;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.node.HttpSubscriber.Event;
-import dev.sorcha.peer.node.api.Bearer;
-import dev.sorcha.peer.node.config.NodeSettings;
 import dev.sorcha.peer.seeds.Seeds;
 import dev.sorcha.peer.wire.node.v1.AcknowledgeRequest;
 import dev.sorcha.peer.wire.node.v1.ListSubscribersRequest;

@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
@@ -12,7 +13,6 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.reconcile.ReconcileConfig;
-import dev.sorcha.peer.node.config.NodeSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.metrics.MetricReference;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.telemetry.metrics.MetricReference;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

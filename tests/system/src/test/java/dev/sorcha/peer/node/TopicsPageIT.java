@@ -2,9 +2,9 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.topics.envelope.Envelope;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
+import dev.sorcha.peer.topics.envelope.Envelope;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

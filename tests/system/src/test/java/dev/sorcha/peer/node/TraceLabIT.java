@@ -122,7 +122,7 @@ final class TraceLabIT {
         "-XX:TieredStopAtLevel=1",
         "-cp",
         System.getProperty("java.class.path"),
-        "dev.sorcha.peer.node.Main",
+        "dev.sorcha.peer.app.Main",
         "trace",
         hash,
         "--data-dir",

@@ -207,7 +207,8 @@ final class TracingIT {
 
   @Test
   void missingCollectorIsLoggedOnceWithoutDelays() throws Exception {
-    Logger logger = (Logger) LoggerFactory.getLogger("dev.sorcha.peer.node.tracing.SpanBacklog");
+    Logger logger =
+        (Logger) LoggerFactory.getLogger("dev.sorcha.peer.telemetry.tracing.SpanBacklog");
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     logger.addAppender(lines);

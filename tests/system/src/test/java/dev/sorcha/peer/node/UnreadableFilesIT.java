@@ -2,14 +2,14 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.facts.LoggedEvent;
 import dev.sorcha.peer.core.boundary.Statement;
+import dev.sorcha.peer.net.keys.NodeIdentity;
+import dev.sorcha.peer.net.network.PrivateNetwork;
+import dev.sorcha.peer.net.network.authority.StatementStore;
 import dev.sorcha.peer.node.datadir.StartFiles;
-import dev.sorcha.peer.node.facts.LoggedEvent;
-import dev.sorcha.peer.node.keys.NodeIdentity;
-import dev.sorcha.peer.node.network.PrivateNetwork;
-import dev.sorcha.peer.node.network.authority.StatementStore;
-import dev.sorcha.peer.node.store.disk.FaultyDisk;
-import dev.sorcha.peer.node.store.events.EventFile;
+import dev.sorcha.peer.store.disk.FaultyDisk;
+import dev.sorcha.peer.store.events.EventFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

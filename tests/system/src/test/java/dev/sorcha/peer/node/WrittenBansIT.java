@@ -2,7 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.config.NodeSettings;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.IOException;
 import java.net.http.HttpResponse;

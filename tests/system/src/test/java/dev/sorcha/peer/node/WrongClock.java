@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node;
 
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.loop.NodeClock;
-import dev.sorcha.peer.node.peerport.Wire;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.loop.NodeClock;
+import dev.sorcha.peer.net.peerport.Wire;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;

@@ -3,17 +3,17 @@ package dev.sorcha.peer.node.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.sorcha.peer.node.topics.envelope.Envelope;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeVerifier;
-import dev.sorcha.peer.node.topics.envelope.InvalidEnvelopeException;
-import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
-import dev.sorcha.peer.node.topics.envelope.MessageBatch;
-import dev.sorcha.peer.node.topics.envelope.MessageContent;
-import dev.sorcha.peer.node.topics.envelope.TopicLimits;
 import dev.sorcha.peer.support.FuzzTarget;
 import dev.sorcha.peer.support.TestKeys;
+import dev.sorcha.peer.topics.envelope.Envelope;
+import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.topics.envelope.EnvelopeVerifier;
+import dev.sorcha.peer.topics.envelope.InvalidEnvelopeException;
+import dev.sorcha.peer.topics.envelope.KnownSignatures;
+import dev.sorcha.peer.topics.envelope.MessageBatch;
+import dev.sorcha.peer.topics.envelope.MessageContent;
+import dev.sorcha.peer.topics.envelope.TopicLimits;
 import java.util.List;
 import java.util.Map;
 

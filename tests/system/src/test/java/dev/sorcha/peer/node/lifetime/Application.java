@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.api.service.FeedReader;
+import dev.sorcha.peer.api.service.reading.Delivered;
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.api.service.FeedReader;
-import dev.sorcha.peer.node.api.service.reading.Delivered;
-import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import java.time.Duration;
 import java.util.Arrays;

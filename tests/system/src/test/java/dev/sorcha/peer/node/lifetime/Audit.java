@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.facts.Gap;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

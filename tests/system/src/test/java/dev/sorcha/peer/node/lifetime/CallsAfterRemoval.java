@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.facts.Gap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.store.disk.FaultyDisk;
-import dev.sorcha.peer.node.store.disk.PageCache;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.disk.FaultyDisk;
+import dev.sorcha.peer.store.disk.PageCache;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

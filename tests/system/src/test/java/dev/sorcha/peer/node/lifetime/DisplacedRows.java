@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.store.sql.Sql;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.store.sql.Sql;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.backup.Backup;
-import dev.sorcha.peer.node.store.backup.Restore;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.backup.Backup;
+import dev.sorcha.peer.store.backup.Restore;
+import dev.sorcha.peer.store.engine.TransactionStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Timer;
-import dev.sorcha.peer.node.facts.Gap;
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import dev.sorcha.peer.node.lifetime.Holdings.Fate;
 import java.time.Duration;

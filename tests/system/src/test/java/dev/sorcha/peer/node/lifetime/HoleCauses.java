@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.node.topics.order.Placement;
+import dev.sorcha.peer.topics.order.Placement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

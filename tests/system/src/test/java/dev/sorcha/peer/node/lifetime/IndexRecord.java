@@ -1,16 +1,16 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.node.facts.Gap;
-import dev.sorcha.peer.node.facts.KnownGaps;
-import dev.sorcha.peer.node.facts.StoreStatus;
-import dev.sorcha.peer.node.store.ReplayLimit;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.engine.TransactionStore;
-import dev.sorcha.peer.node.topics.envelope.TopicFilter;
-import dev.sorcha.peer.node.topics.index.IndexEntry;
-import dev.sorcha.peer.node.topics.index.MessageSelection;
-import dev.sorcha.peer.node.topics.index.TopicIndex;
-import dev.sorcha.peer.node.topics.order.Placement;
+import dev.sorcha.peer.base.facts.Gap;
+import dev.sorcha.peer.base.facts.KnownGaps;
+import dev.sorcha.peer.base.facts.StoreStatus;
+import dev.sorcha.peer.store.ReplayLimit;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.engine.TransactionStore;
+import dev.sorcha.peer.topics.envelope.TopicFilter;
+import dev.sorcha.peer.topics.index.IndexEntry;
+import dev.sorcha.peer.topics.index.MessageSelection;
+import dev.sorcha.peer.topics.index.TopicIndex;
+import dev.sorcha.peer.topics.order.Placement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.node.topics.index.TopicBacklog;
+import dev.sorcha.peer.topics.index.TopicBacklog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Frame;
-import dev.sorcha.peer.node.network.Issuer;
-import dev.sorcha.peer.node.store.log.RepeatableIndexes;
+import dev.sorcha.peer.net.network.Issuer;
+import dev.sorcha.peer.store.log.RepeatableIndexes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -2,12 +2,12 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
 import dev.sorcha.peer.node.lifetime.Holdings.Fate;
-import dev.sorcha.peer.node.store.RetentionLimits;
-import dev.sorcha.peer.node.store.StoreConfig;
-import dev.sorcha.peer.node.store.log.Horizon;
-import dev.sorcha.peer.node.store.log.LogCursor;
-import dev.sorcha.peer.node.store.log.SegmentEntry;
-import dev.sorcha.peer.node.store.log.TransactionLog;
+import dev.sorcha.peer.store.RetentionLimits;
+import dev.sorcha.peer.store.StoreConfig;
+import dev.sorcha.peer.store.log.Horizon;
+import dev.sorcha.peer.store.log.LogCursor;
+import dev.sorcha.peer.store.log.SegmentEntry;
+import dev.sorcha.peer.store.log.TransactionLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.base.facts.AuthorityLocation;
 import dev.sorcha.peer.client.Peer;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.node.facts.AuthorityLocation;
-import dev.sorcha.peer.node.keys.PeerIds;
-import dev.sorcha.peer.node.network.Issuer;
-import dev.sorcha.peer.node.network.MemberClient;
+import dev.sorcha.peer.net.keys.PeerIds;
+import dev.sorcha.peer.net.network.Issuer;
+import dev.sorcha.peer.net.network.MemberClient;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;

@@ -2,8 +2,8 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.RightsEdit;
-import dev.sorcha.peer.node.network.Invitation;
-import dev.sorcha.peer.node.network.Issuer;
+import dev.sorcha.peer.net.network.Invitation;
+import dev.sorcha.peer.net.network.Issuer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;

@@ -2,8 +2,8 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.members.Roster;
-import dev.sorcha.peer.node.network.Invitation;
-import dev.sorcha.peer.node.network.Issuer.RefusedException;
+import dev.sorcha.peer.net.network.Invitation;
+import dev.sorcha.peer.net.network.Issuer.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.network.Issuer.RefusedException;
+import dev.sorcha.peer.net.network.Issuer.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.cert.X509Certificate;

@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.sorcha.peer.node.network.Issuer.RefusedException;
+import dev.sorcha.peer.net.network.Issuer.RefusedException;
 import dev.sorcha.peer.seeds.Seeds;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.network.Issuer.RefusedException;
-import dev.sorcha.peer.node.store.disk.PageCache.Kind;
+import dev.sorcha.peer.net.network.Issuer.RefusedException;
+import dev.sorcha.peer.store.disk.PageCache.Kind;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
-import dev.sorcha.peer.node.config.NodeSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;

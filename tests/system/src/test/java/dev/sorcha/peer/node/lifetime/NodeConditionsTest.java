@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.NodeCondition;
-import dev.sorcha.peer.node.store.disk.FileNames;
-import dev.sorcha.peer.node.store.sql.Database;
+import dev.sorcha.peer.store.disk.FileNames;
+import dev.sorcha.peer.store.sql.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,13 +1,13 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Removal;
-import dev.sorcha.peer.node.keys.KeyFiles;
-import dev.sorcha.peer.node.keys.PeerIds;
-import dev.sorcha.peer.node.network.Founding;
-import dev.sorcha.peer.node.network.Invitation;
-import dev.sorcha.peer.node.network.Issuer;
-import dev.sorcha.peer.node.network.Issuer.RefusedException;
-import dev.sorcha.peer.node.network.PrivateNetwork;
+import dev.sorcha.peer.net.keys.KeyFiles;
+import dev.sorcha.peer.net.keys.PeerIds;
+import dev.sorcha.peer.net.network.Founding;
+import dev.sorcha.peer.net.network.Invitation;
+import dev.sorcha.peer.net.network.Issuer;
+import dev.sorcha.peer.net.network.Issuer.RefusedException;
+import dev.sorcha.peer.net.network.PrivateNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.network.Issuer;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.topics.index.MessageSelection;
-import dev.sorcha.peer.node.topics.index.TopicIndex;
+import dev.sorcha.peer.net.network.Issuer;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.topics.index.MessageSelection;
+import dev.sorcha.peer.topics.index.TopicIndex;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

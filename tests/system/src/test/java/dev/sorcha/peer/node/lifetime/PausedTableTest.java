@@ -3,11 +3,11 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.values.Table;
-import dev.sorcha.peer.node.values.TableId;
-import dev.sorcha.peer.node.values.ValueRule.Role;
-import dev.sorcha.peer.node.values.Values;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.values.Table;
+import dev.sorcha.peer.values.TableId;
+import dev.sorcha.peer.values.ValueRule.Role;
+import dev.sorcha.peer.values.Values;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

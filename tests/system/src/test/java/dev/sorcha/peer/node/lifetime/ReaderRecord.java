@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.node.facts.Gap;
+import dev.sorcha.peer.base.facts.Gap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package dev.sorcha.peer.node.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.node.store.ReplayLimit;
+import dev.sorcha.peer.store.ReplayLimit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

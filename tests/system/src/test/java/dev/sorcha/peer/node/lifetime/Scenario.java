@@ -1,14 +1,14 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.TrustedPeerLimits;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.config.TrustedPeerLimits;
-import dev.sorcha.peer.node.store.RepairConfig;
-import dev.sorcha.peer.node.store.StoreConfig;
+import dev.sorcha.peer.store.RepairConfig;
+import dev.sorcha.peer.store.StoreConfig;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

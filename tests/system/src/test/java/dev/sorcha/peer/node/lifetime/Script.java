@@ -3,8 +3,8 @@ package dev.sorcha.peer.node.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.store.StoreException;
 import dev.sorcha.peer.seeds.Seeds;
+import dev.sorcha.peer.store.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
-import dev.sorcha.peer.node.topics.order.NumberRange;
+import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.topics.order.NumberRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.lifetime;
 
-import dev.sorcha.peer.node.worker.SteppedWorker;
-import dev.sorcha.peer.node.worker.Worker;
+import dev.sorcha.peer.base.worker.SteppedWorker;
+import dev.sorcha.peer.base.worker.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

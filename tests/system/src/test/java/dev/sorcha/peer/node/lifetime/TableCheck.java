@@ -1,15 +1,15 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.topics.envelope.MessageBatch;
-import dev.sorcha.peer.node.topics.envelope.MessageMarks;
-import dev.sorcha.peer.node.topics.order.KeyStatus;
-import dev.sorcha.peer.node.values.Table;
-import dev.sorcha.peer.node.values.TableId;
-import dev.sorcha.peer.node.values.ValueRule;
-import dev.sorcha.peer.node.values.Values;
-import dev.sorcha.peer.node.values.Write;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.topics.envelope.MessageBatch;
+import dev.sorcha.peer.topics.envelope.MessageMarks;
+import dev.sorcha.peer.topics.order.KeyStatus;
+import dev.sorcha.peer.values.Table;
+import dev.sorcha.peer.values.TableId;
+import dev.sorcha.peer.values.ValueRule;
+import dev.sorcha.peer.values.Values;
+import dev.sorcha.peer.values.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,16 +1,16 @@
 package dev.sorcha.peer.node.lifetime;
 
 import com.google.protobuf.ByteString;
-import dev.sorcha.peer.node.api.service.reading.TableMessages;
-import dev.sorcha.peer.node.store.sql.Database;
-import dev.sorcha.peer.node.topics.envelope.Payload;
-import dev.sorcha.peer.node.topics.envelope.TopicFilter;
-import dev.sorcha.peer.node.values.Entry;
-import dev.sorcha.peer.node.values.MessageSource;
-import dev.sorcha.peer.node.values.TableMessage;
-import dev.sorcha.peer.node.values.Values;
-import dev.sorcha.peer.node.values.Write;
-import dev.sorcha.peer.node.worker.SteppedWorker;
+import dev.sorcha.peer.api.service.reading.TableMessages;
+import dev.sorcha.peer.base.worker.SteppedWorker;
+import dev.sorcha.peer.store.sql.Database;
+import dev.sorcha.peer.topics.envelope.Payload;
+import dev.sorcha.peer.topics.envelope.TopicFilter;
+import dev.sorcha.peer.values.Entry;
+import dev.sorcha.peer.values.MessageSource;
+import dev.sorcha.peer.values.TableMessage;
+import dev.sorcha.peer.values.Values;
+import dev.sorcha.peer.values.Write;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

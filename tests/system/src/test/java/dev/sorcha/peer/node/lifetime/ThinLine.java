@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.LinkId;
-import dev.sorcha.peer.node.peerport.fragments.Lane;
-import dev.sorcha.peer.node.peerport.fragments.SendOrder;
+import dev.sorcha.peer.net.peerport.fragments.Lane;
+import dev.sorcha.peer.net.peerport.fragments.SendOrder;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.api.service.publishing.CopyWait;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.api.service.publishing.CopyWait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
-import dev.sorcha.peer.node.keys.PeerIds;
-import dev.sorcha.peer.node.store.StoreException;
-import dev.sorcha.peer.node.store.disk.FileNames;
+import dev.sorcha.peer.net.keys.PeerIds;
+import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.disk.FileNames;
 import dev.sorcha.peer.support.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,17 +1,17 @@
 package dev.sorcha.peer.node.order;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.base.exchange.FileHead;
+import dev.sorcha.peer.base.exchange.TransactionWriter;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.exchange.FileHead;
-import dev.sorcha.peer.node.exchange.TransactionWriter;
-import dev.sorcha.peer.node.keys.KeyFiles;
-import dev.sorcha.peer.node.topics.envelope.Envelope;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeHeader;
-import dev.sorcha.peer.node.topics.envelope.EnvelopeSigner;
-import dev.sorcha.peer.node.topics.envelope.KnownSignatures;
-import dev.sorcha.peer.node.topics.envelope.MessageBatch;
-import dev.sorcha.peer.node.topics.envelope.MessageContent;
+import dev.sorcha.peer.net.keys.KeyFiles;
+import dev.sorcha.peer.topics.envelope.Envelope;
+import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.topics.envelope.KnownSignatures;
+import dev.sorcha.peer.topics.envelope.MessageBatch;
+import dev.sorcha.peer.topics.envelope.MessageContent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.node.peerport.Wire;
+import dev.sorcha.peer.net.peerport.Wire;
 import dev.sorcha.peer.node.released.Program;
 import java.nio.file.Path;
 import java.util.List;

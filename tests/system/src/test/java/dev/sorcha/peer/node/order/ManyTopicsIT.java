@@ -3,7 +3,7 @@ package dev.sorcha.peer.node.order;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.node.peerport.Wire;
+import dev.sorcha.peer.net.peerport.Wire;
 import dev.sorcha.peer.node.released.Program;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.core.model.Transaction;
-import dev.sorcha.peer.node.peerport.Wire;
+import dev.sorcha.peer.net.peerport.Wire;
 import dev.sorcha.peer.node.released.Program;
 import java.io.IOException;
 import java.nio.file.Files;

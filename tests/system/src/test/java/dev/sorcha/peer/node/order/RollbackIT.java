@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.core.history.HistoryConfig;
-import dev.sorcha.peer.node.store.disk.FolderId;
+import dev.sorcha.peer.store.disk.FolderId;
 import dev.sorcha.peer.support.Folders;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.sorcha.peer.node.order;
 
 import dev.sorcha.peer.core.model.PeerAddress;
-import dev.sorcha.peer.node.peerport.Wire;
+import dev.sorcha.peer.net.peerport.Wire;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.app.cli.CommandRun;
+import dev.sorcha.peer.base.config.RepeatInterval;
+import dev.sorcha.peer.base.config.TopicSettings;
 import dev.sorcha.peer.node.ThrottledProxy;
-import dev.sorcha.peer.node.cli.CommandRun;
-import dev.sorcha.peer.node.config.RepeatInterval;
-import dev.sorcha.peer.node.config.TopicSettings;
 import dev.sorcha.peer.node.order.TableLedger.Reading;
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.seeds.Seeds;

@@ -3,8 +3,8 @@ package dev.sorcha.peer.node.order;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.net.peerport.Wire;
 import dev.sorcha.peer.node.ThrottledProxy;
-import dev.sorcha.peer.node.peerport.Wire;
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.seeds.Seeds;
 import dev.sorcha.peer.support.ApiClient;

@@ -2,15 +2,15 @@ package dev.sorcha.peer.node.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
-import dev.sorcha.peer.node.config.SecuritySettings;
-import dev.sorcha.peer.node.keys.NodeIdentity;
-import dev.sorcha.peer.node.network.enrollment.Networks;
-import dev.sorcha.peer.node.tls.OpenTrust;
-import dev.sorcha.peer.node.tls.PeerTls;
-import dev.sorcha.peer.node.tls.TrustRules;
-import dev.sorcha.peer.node.trust.NetworkSetup;
+import dev.sorcha.peer.net.keys.NodeIdentity;
+import dev.sorcha.peer.net.tls.OpenTrust;
+import dev.sorcha.peer.net.tls.PeerTls;
+import dev.sorcha.peer.net.tls.TrustRules;
+import dev.sorcha.peer.net.trust.NetworkSetup;
+import dev.sorcha.peer.node.enrollment.Networks;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.TestTls;
 import io.grpc.CallOptions;

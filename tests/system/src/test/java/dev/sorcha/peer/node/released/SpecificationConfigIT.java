@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.base.config.ConfigOptions;
+import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.node.StartupLog;
-import dev.sorcha.peer.node.config.ConfigOptions;
-import dev.sorcha.peer.node.config.Configuration;
-import dev.sorcha.peer.node.config.NodeSettings;
-import dev.sorcha.peer.node.store.disk.DiskFiles;
 import dev.sorcha.peer.ports.Ports;
+import dev.sorcha.peer.store.disk.DiskFiles;
 import dev.sorcha.peer.support.Checkout;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.node.smoke;
 
-import dev.sorcha.peer.node.cli.CliNames;
+import dev.sorcha.peer.app.cli.CliNames;
 import dev.sorcha.peer.node.released.Program;
 import java.util.Comparator;
 import java.util.List;

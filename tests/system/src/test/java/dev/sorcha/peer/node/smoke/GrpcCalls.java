@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
-import dev.sorcha.peer.node.api.Bearer;
+import dev.sorcha.peer.api.Bearer;
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.node.released.Protos;
 import dev.sorcha.peer.support.ApiClient;

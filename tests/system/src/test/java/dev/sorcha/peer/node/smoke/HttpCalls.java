@@ -1,8 +1,8 @@
 package dev.sorcha.peer.node.smoke;
 
+import dev.sorcha.peer.api.http.ApiNames;
+import dev.sorcha.peer.net.peerport.rest.PeerRestPaths;
 import dev.sorcha.peer.node.Outsider;
-import dev.sorcha.peer.node.api.http.ApiNames;
-import dev.sorcha.peer.node.peerport.rest.PeerRestPaths;
 import dev.sorcha.peer.node.released.Program;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;

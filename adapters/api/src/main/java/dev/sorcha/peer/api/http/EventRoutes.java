@@ -1,0 +1,200 @@
+package dev.sorcha.peer.api.http;
+
+import dev.sorcha.peer.api.Services;
+import dev.sorcha.peer.api.httpserver.HttpListener;
+import dev.sorcha.peer.api.httpserver.HttpStreams;
+import dev.sorcha.peer.api.listener.OpenStreams;
+import dev.sorcha.peer.api.model.ApiJson;
+import dev.sorcha.peer.api.model.EventJson;
+import dev.sorcha.peer.api.service.ApiException;
+import dev.sorcha.peer.api.service.ErrorCode;
+import dev.sorcha.peer.api.service.admin.NodeMonitor;
+import dev.sorcha.peer.base.facts.LoggedEvent;
+import dev.sorcha.peer.core.model.PeerNames;
+import io.javalin.http.Context;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Routes of the event log: pages of past events, and new ones as server-sent events. */
+public final class EventRoutes {
+  private static final int DEFAULT_LIMIT = 100;
+  static final int MAX = 1_000;
+  private static final int BATCH = 100;
+
+  /** Most rows searched for one page of matching events. */
+  private static final int MAX_LOOKED_AT = 10_000;
+
+  /** Subjects of events. */
+  public static final List<String> KINDS =
+      List.of(
+          "connected",
+          "disconnected",
+          "transaction",
+          "discovery",
+          "error",
+          "state",
+          "health",
+          "action");
+
+  public static final List<String> SEVERITIES = List.of("info", "warning", "critical");
+
+  private static final byte[] HEARTBEAT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
+
+  private final NodeMonitor monitor;
+  private final OpenStreams streams;
+  private final Duration heartbeat;
+
+  EventRoutes(Services services, OpenStreams streams, Duration heartbeat) {
+    this.monitor = services.monitor();
+    this.streams = streams;
+    this.heartbeat = heartbeat;
+  }
+
+  /** Filter for events; empty values match all. */
+  private record Wanted(String kind, String severity, String code, String without)
+      implements Predicate<LoggedEvent> {
+
+    static Wanted of(Context ctx) {
+      return new Wanted(
+          oneOf(KINDS, "kind", word(ctx, "kind")),
+          oneOf(SEVERITIES, "severity", word(ctx, "severity")),
+          word(ctx, "code"),
+          word(ctx, "without"));
+    }
+
+    private static String oneOf(List<String> known, String name, String word) {
+      if (!word.isEmpty() && !known.contains(word)) {
+        throw new ApiException(
+            ErrorCode.BAD_PARAMETER,
+            name + ": " + word + " (expected: one of " + String.join(", ", known) + ")");
+      }
+      return word;
+    }
+
+    private static String word(Context ctx, String name) {
+      String text = Objects.requireNonNullElse(ctx.queryParam(name), "");
+      if (!text.matches("[a-z.-]{0,40}")) {
+        throw new ApiException(
+            ErrorCode.BAD_PARAMETER, name + " (expected: at most 40 of a-z, '.' and '-')");
+      }
+      return text;
+    }
+
+    @Override
+    public boolean test(LoggedEvent event) {
+      return (kind.isEmpty() || kind.equals(event.kind()))
+          && (severity.isEmpty() || severity.equals(event.severity()))
+          && (code.isEmpty() || code.equals(event.code()))
+          && !without.equals(event.code());
+    }
+  }
+
+  /** Returns events after a sequence, or the newest ones, optionally before a sequence. */
+  void list(Context ctx) {
+    Wanted wanted = Wanted.of(ctx);
+    int limit = limit(ctx.queryParam("limit"));
+    String after = ctx.queryParam("after");
+    String before = ctx.queryParam("before");
+    long newest = monitor.events().last();
+    EventJson.Page page =
+        after == null
+            ? newest(wanted, before == null ? Long.MAX_VALUE : cursor("before", before), limit)
+            : following(wanted, cursor("after", after), limit);
+    PeerNames names = monitor.names();
+    List<LoggedEvent> events = page.events().stream().map(event -> event.named(names)).toList();
+    HttpListener.json(
+        ctx,
+        200,
+        new EventJson.Page(EventJson.SCHEMA, events, page.last(), Math.max(newest, page.last())));
+  }
+
+  private EventJson.Page following(Wanted wanted, long after, int limit) {
+    List<LoggedEvent> rows = monitor.events().after(after, MAX_LOOKED_AT);
+    List<LoggedEvent> found = rows.stream().filter(wanted).limit(limit).toList();
+    long last =
+        found.size() == limit
+            ? found.getLast().sequence()
+            : rows.isEmpty() ? after : rows.getLast().sequence();
+    return new EventJson.Page(EventJson.SCHEMA, found, last, last);
+  }
+
+  private EventJson.Page newest(Wanted wanted, long before, int limit) {
+    List<LoggedEvent> found =
+        monitor.events().before(before, MAX_LOOKED_AT).stream().filter(wanted).toList();
+    found = found.subList(Math.max(0, found.size() - limit), found.size());
+    long last = found.isEmpty() ? 0 : found.getLast().sequence();
+    return new EventJson.Page(EventJson.SCHEMA, found, last, last);
+  }
+
+  public void stream(Context ctx) {
+    Wanted wanted = Wanted.of(ctx);
+    // The header of a reconnecting client overrides its original parameter. Without either, the
+    // stream starts with new events.
+    String text = ctx.header("Last-Event-ID");
+    text = text == null ? ctx.queryParam("after") : text;
+    long after =
+        text == null
+            ? monitor.events().last()
+            : Math.min(cursor("after", text), monitor.events().last());
+    HttpStreams.run(ctx, streams, () -> write(ctx, wanted, after));
+  }
+
+  private void write(Context ctx, Wanted wanted, long after) throws InterruptedException {
+    if (HttpListener.stream(ctx, HttpListener.EVENTS_TYPE)) {
+      return;
+    }
+    long cursor = after;
+    try {
+      OutputStream out = ctx.res().getOutputStream();
+      out.write(HEARTBEAT);
+      ctx.res().flushBuffer();
+      while (!streams.closing()) {
+        if (!monitor.events().awaitAfter(cursor, heartbeat)) {
+          out.write(HEARTBEAT);
+          out.flush();
+          continue;
+        }
+        PeerNames names = monitor.names();
+        for (LoggedEvent event : monitor.events().after(cursor, BATCH)) {
+          cursor = event.sequence();
+          if (wanted.test(event)) {
+            out.write(
+                ("id: " + cursor + "\nevent: event\ndata: ").getBytes(StandardCharsets.UTF_8));
+            out.write(ApiJson.bytes(event.named(names)));
+            out.write("\n\n".getBytes(StandardCharsets.US_ASCII));
+          }
+        }
+        out.flush();
+      }
+    } catch (IOException gone) {
+      // The reader disconnected or stalled. It knows its last event and can resume there.
+      return;
+    }
+  }
+
+  private static int limit(@Nullable String text) {
+    if (text == null) {
+      return DEFAULT_LIMIT;
+    }
+    long limit = cursor("limit", text);
+    if (limit < 1 || limit > MAX) {
+      throw new ApiException(
+          ErrorCode.BAD_PARAMETER, "limit: " + limit + " (expected: 1.." + MAX + ")");
+    }
+    return (int) limit;
+  }
+
+  private static long cursor(String name, String text) {
+    if (text.matches("[0-9]{1,18}")) {
+      return Long.parseLong(text);
+    }
+    throw new ApiException(
+        ErrorCode.BAD_CURSOR, name + " (expected: a whole number from 0, of at most 18 digits)");
+  }
+}

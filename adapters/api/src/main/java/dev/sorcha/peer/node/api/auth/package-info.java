@@ -1,5 +1,0 @@
-/** API tokens, their rights, and the sessions of the dashboard. */
-@NullMarked
-package dev.sorcha.peer.node.api.auth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The files, sign-in and live data of the dashboard. */
-@NullMarked
-package dev.sorcha.peer.node.api.dashboard;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The routes of the HTTP API and of the probes, and their description in OpenAPI. {@code
- * Operations} declares the routes of the API, and {@code Handlers} creates the objects that serve
- * them.
- */
-@NullMarked
-package dev.sorcha.peer.node.api.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * An HTTP server without routes. It checks host, origin and token, and turns errors into problem
- * JSON.
- */
-@NullMarked
-package dev.sorcha.peer.node.api.httpserver;
-
-import org.jspecify.annotations.NullMarked;

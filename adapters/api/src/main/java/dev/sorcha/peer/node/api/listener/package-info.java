@@ -1,5 +1,0 @@
-/** What the HTTP and gRPC servers share: addresses, valid host names and the limit on streams. */
-@NullMarked
-package dev.sorcha.peer.node.api.listener;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Describes the contents of requests and responses in JSON Schema, for the OpenAPI document. */
-@NullMarked
-package dev.sorcha.peer.node.api.schema;
-
-import org.jspecify.annotations.NullMarked;

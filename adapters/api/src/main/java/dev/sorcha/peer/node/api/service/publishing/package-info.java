@@ -1,8 +1,0 @@
-/**
- * Accepts what applications send, and waits for its copies on other nodes. {@code Submitter} takes
- * transactions, {@code Uploads} those that arrive in parts, and {@code Publications} messages.
- */
-@NullMarked
-package dev.sorcha.peer.node.api.service.publishing;
-
-import org.jspecify.annotations.NullMarked;

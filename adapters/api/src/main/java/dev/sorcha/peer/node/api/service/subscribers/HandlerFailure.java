@@ -1,9 +1,0 @@
-package dev.sorcha.peer.node.api.service.subscribers;
-
-/**
- * The last error that a subscriber's handler has reported.
- *
- * @param at in Unix milliseconds
- * @param attempts the reports in a row about this item
- */
-public record HandlerFailure(long sequence, String error, long at, int attempts) {}

@@ -1,5 +1,0 @@
-/** The service that writes and reads tables of values. */
-@NullMarked
-package dev.sorcha.peer.node.api.service.values;
-
-import org.jspecify.annotations.NullMarked;

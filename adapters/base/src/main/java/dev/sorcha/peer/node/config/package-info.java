@@ -1,5 +1,0 @@
-/** Reads configuration files and options once, checks them, and combines them in one record. */
-@NullMarked
-package dev.sorcha.peer.node.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package dev.sorcha.peer.node.facts;
-
-/**
- * The latest verdict of a subscriber on a transaction.
- *
- * @param reason reason of a rejection, or empty
- * @param at time of the verdict, in Unix milliseconds
- */
-public record SubscriberVerdict(String subscriber, boolean accepted, String reason, long at) {}

@@ -1,5 +1,0 @@
-/** Records that several adapters use. This package knows no other package of the node. */
-@NullMarked
-package dev.sorcha.peer.node.facts;
-
-import org.jspecify.annotations.NullMarked;

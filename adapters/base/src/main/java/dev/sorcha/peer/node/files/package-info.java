@@ -1,5 +1,0 @@
-/** Files of operators and secrets. This package knows no other package of the node. */
-@NullMarked
-package dev.sorcha.peer.node.files;
-
-import org.jspecify.annotations.NullMarked;

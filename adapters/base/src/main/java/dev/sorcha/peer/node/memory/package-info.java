@@ -1,5 +1,0 @@
-/** Limits on the memory that the messages of peers and applications may occupy. */
-@NullMarked
-package dev.sorcha.peer.node.memory;
-
-import org.jspecify.annotations.NullMarked;

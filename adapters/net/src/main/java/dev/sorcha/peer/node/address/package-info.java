@@ -1,8 +1,0 @@
-/**
- * Looks up this node's own address at its interfaces, STUN servers, HTTP services and the router.
- * {@code core.address} decides which answers to believe.
- */
-@NullMarked
-package dev.sorcha.peer.node.address;
-
-import org.jspecify.annotations.NullMarked;

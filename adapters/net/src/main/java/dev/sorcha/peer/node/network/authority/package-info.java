@@ -1,8 +1,0 @@
-/**
- * What the authority of a private network signs: certificates, statements and removals, with their
- * formats and files.
- */
-@NullMarked
-package dev.sorcha.peer.node.network.authority;
-
-import org.jspecify.annotations.NullMarked;

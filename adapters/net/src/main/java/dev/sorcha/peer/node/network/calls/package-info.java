@@ -1,8 +1,0 @@
-/**
- * Connects a member of a private network to the peer port, for its own calls and those of other
- * members.
- */
-@NullMarked
-package dev.sorcha.peer.node.network.calls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Migrations of the files that earlier releases kept in the folder {@code network}. */
-@NullMarked
-package dev.sorcha.peer.node.network.upgrade;
-
-import org.jspecify.annotations.NullMarked;

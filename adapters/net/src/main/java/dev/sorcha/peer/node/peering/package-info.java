@@ -1,8 +1,0 @@
-/**
- * Opens a node's peer networking from its settings, and reports each stage. It is the entry to this
- * module.
- */
-@NullMarked
-package dev.sorcha.peer.node.peering;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Finds the web proxy, and resolves names without blocking the sockets' threads. */
-@NullMarked
-package dev.sorcha.peer.node.peerport.proxy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The original services over HTTP/1.1, for peers without a better transport. {@code RestCalls}
- * makes the calls, and {@code RestHandler} serves them with {@code RestRoutes}.
- */
-@NullMarked
-package dev.sorcha.peer.node.peerport.rest;
-
-import org.jspecify.annotations.NullMarked;

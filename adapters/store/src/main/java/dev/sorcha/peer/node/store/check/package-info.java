@@ -1,5 +1,0 @@
-/** Examines the files of a stopped node or a backup without changing them. */
-@NullMarked
-package dev.sorcha.peer.node.store.check;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The database {@code events.db}, which keeps the newest events across restarts. */
-@NullMarked
-package dev.sorcha.peer.node.store.events;
-
-import org.jspecify.annotations.NullMarked;

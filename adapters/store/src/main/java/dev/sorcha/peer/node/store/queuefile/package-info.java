@@ -1,8 +1,0 @@
-/**
- * Keeps {@code tx_queue.db} usable: it reopens the database after an I/O error and salvages a
- * damaged one at a start.
- */
-@NullMarked
-package dev.sorcha.peer.node.store.queuefile;
-
-import org.jspecify.annotations.NullMarked;

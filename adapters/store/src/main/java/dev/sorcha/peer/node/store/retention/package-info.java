@@ -1,8 +1,0 @@
-/**
- * Keeps the log within its limits. {@code Retention} decides what to prune, and {@code Compaction}
- * frees the space.
- */
-@NullMarked
-package dev.sorcha.peer.node.store.retention;
-
-import org.jspecify.annotations.NullMarked;

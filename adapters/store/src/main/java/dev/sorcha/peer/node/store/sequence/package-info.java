@@ -1,8 +1,0 @@
-/**
- * Ensures that no sequence is assigned twice, even after a power cut, the loss of files or a
- * restore.
- */
-@NullMarked
-package dev.sorcha.peer.node.store.sequence;
-
-import org.jspecify.annotations.NullMarked;

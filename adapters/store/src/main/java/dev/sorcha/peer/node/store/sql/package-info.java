@@ -1,8 +1,0 @@
-/**
- * Access to SQLite: connections with verified settings, helpers for statements, and the schemas of
- * all databases with their migrations.
- */
-@NullMarked
-package dev.sorcha.peer.node.store.sql;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,59 @@
+package dev.sorcha.peer.store.delivery;
+
+import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.store.Delivery;
+import java.util.Optional;
+
+/**
+ * A transaction or message that a subscriber could not handle, or has found invalid.
+ *
+ * @param item the transaction. For a message it is the envelope, with the message's position as its
+ *     sequence
+ * @param indexEntry what the topic index knew about a message; empty for a transaction
+ * @param origin who signed a message; empty for a transaction, or if it was not recorded
+ * @param rejectedAt in Unix milliseconds. It grows with each rejection of the same item
+ * @param isRetrying whether an operator has asked to deliver it again
+ */
+@SuppressWarnings("ArrayRecordComponent") // Nobody changes or compares it.
+public record Rejection(
+    String subscriber,
+    Delivery item,
+    byte[] indexEntry,
+    Optional<PeerId> origin,
+    String reason,
+    long rejectedAt,
+    boolean isRetrying) {
+
+  /**
+   * How a rejection came about. This decides its share of the limits, and whether it is a fault.
+   */
+  public enum Cause {
+    /** An operator has skipped the item, and may use every reserve for it. */
+    SKIPPED,
+    /** A subscriber has asked to keep the item, and is told if there is no room. */
+    SET_ASIDE,
+
+    /** The same, but beyond its origin's share, or without room, the item is only counted. */
+    SET_ASIDE_OR_COUNTED,
+
+    /** The verdict of a handler that has given up. */
+    GAVE_UP,
+
+    /** A verdict that is the normal work of a validator. */
+    DELIBERATE,
+
+    /**
+     * A verdict that may be either of these. It is no fault, but has its own room, so that a
+     * validator cannot displace a failure.
+     */
+    UNSTATED;
+
+    boolean isFailure() {
+      return this != DELIBERATE && this != UNSTATED;
+    }
+  }
+
+  public long position() {
+    return item.sequence();
+  }
+}

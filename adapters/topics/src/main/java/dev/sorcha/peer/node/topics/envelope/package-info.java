@@ -1,5 +1,0 @@
-/** The format of envelopes, their signatures, and the limits on topics and messages. */
-@NullMarked
-package dev.sorcha.peer.node.topics.envelope;
-
-import org.jspecify.annotations.NullMarked;

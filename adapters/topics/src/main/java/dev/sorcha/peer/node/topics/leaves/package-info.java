@@ -1,8 +1,0 @@
-/**
- * Presents each leaf's part of the index to it as a log, and compares a leaf's strands. {@code
- * LeafAnswers} is the entry point.
- */
-@NullMarked
-package dev.sorcha.peer.node.topics.leaves;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-package dev.sorcha.peer.node.topics.order;
-
-import dev.sorcha.peer.core.model.PeerId;
-
-/** Names the messages of one origin in one topic. */
-public record StrandKey(PeerId origin, String topic, boolean isTrusted) {}

@@ -1,8 +1,0 @@
-/**
- * Numbers, packs and signs this node's messages, and submits their envelopes. {@code Publisher} is
- * the entry point.
- */
-@NullMarked
-package dev.sorcha.peer.node.topics.publishing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The idempotency keys of what this node has published. {@code RetryWindow} is the entry point. */
-@NullMarked
-package dev.sorcha.peer.node.topics.retry;
-
-import org.jspecify.annotations.NullMarked;

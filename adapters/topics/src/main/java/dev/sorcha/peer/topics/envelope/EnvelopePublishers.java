@@ -1,0 +1,73 @@
+package dev.sorcha.peer.topics.envelope;
+
+import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.core.model.TxId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells which envelopes come from the same application on the same node, so that a link may
+ * compress them together. It checks their signatures, because any application can submit bytes that
+ * look like another's envelope. One thread uses it.
+ */
+public final class EnvelopePublishers {
+
+  /** The checks may take this much of each second. Further envelopes count as unknown. */
+  static final long MAX_BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** A hub sends the same envelopes to many leaves. A guess. */
+  private static final int MAX_REMEMBERED = 1_024;
+
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final LongSupplier nanos;
+  private final EnvelopeVerifier verifier = new EnvelopeVerifier();
+  private final LinkedHashMap<TxId, Optional<String>> remembered = new LinkedHashMap<>();
+  private long secondBeganAtNanos;
+  private long busyNanos;
+
+  public EnvelopePublishers(LongSupplier nanos) {
+    this.nanos = nanos;
+    this.secondBeganAtNanos = nanos.getAsLong();
+  }
+
+  /** Returns a name for the origin and the application, or empty if they are not certain. */
+  public Optional<String> publisherOf(Transaction transaction) {
+    if (remembered.containsKey(transaction.id())) {
+      return remembered.getOrDefault(transaction.id(), Optional.empty());
+    }
+    long now = nanos.getAsLong();
+    if (now - secondBeganAtNanos >= SECOND_NANOS) {
+      secondBeganAtNanos = now;
+      busyNanos = 0;
+    }
+    if (busyNanos >= MAX_BUSY_NANOS) {
+      return Optional.empty();
+    }
+    Optional<String> publisher = check(transaction);
+    busyNanos += nanos.getAsLong() - now;
+    remembered.put(transaction.id(), publisher);
+    if (remembered.size() > MAX_REMEMBERED) {
+      remembered.pollFirstEntry();
+    }
+    return publisher;
+  }
+
+  private Optional<String> check(Transaction transaction) {
+    try {
+      Envelope envelope = Envelope.parse(transaction);
+      List<String> applications =
+          envelope.batches().stream().map(MessageBatch::application).distinct().toList();
+      if (applications.size() != 1) {
+        return Optional.empty();
+      }
+      var _ = verifier.verify(envelope);
+      return Optional.of(envelope.key().hex() + "/" + applications.getFirst());
+    } catch (InvalidEnvelopeException plainTransaction) {
+      return Optional.empty();
+    }
+  }
+}

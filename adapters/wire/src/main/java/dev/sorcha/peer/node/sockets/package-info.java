@@ -1,5 +1,0 @@
-/** Handlers that the peer port and the gRPC API share. */
-@NullMarked
-package dev.sorcha.peer.node.sockets;
-
-import org.jspecify.annotations.NullMarked;

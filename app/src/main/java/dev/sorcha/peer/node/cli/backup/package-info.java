@@ -1,5 +1,0 @@
-/** The commands that back up, restore and check a node's data folder. */
-@NullMarked
-package dev.sorcha.peer.node.cli.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Finds a running node and calls its local API. Commands have no other way to a running node, so a
- * program in any language can do what they do.
- */
-@NullMarked
-package dev.sorcha.peer.node.cli.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The base classes of commands, and the options that several commands share. */
-@NullMarked
-package dev.sorcha.peer.node.cli.command;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands that check, show and reload a node's configuration. */
-@NullMarked
-package dev.sorcha.peer.node.cli.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands for API tokens and for a node's certificate. */
-@NullMarked
-package dev.sorcha.peer.node.cli.credentials;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands that carry transactions between nodes in files. */
-@NullMarked
-package dev.sorcha.peer.node.cli.exchange;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands' connections to a node, and its server-sent events. */
-@NullMarked
-package dev.sorcha.peer.node.cli.http;
-
-import org.jspecify.annotations.NullMarked;

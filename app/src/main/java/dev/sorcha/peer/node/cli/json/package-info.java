@@ -1,5 +1,0 @@
-/** The JSON that commands read and print, and its binding to the records of the API. */
-@NullMarked
-package dev.sorcha.peer.node.cli.json;
-
-import org.jspecify.annotations.NullMarked;

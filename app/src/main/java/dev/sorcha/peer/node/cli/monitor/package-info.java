@@ -1,5 +1,0 @@
-/** The commands that show the state, the health and the events of a node. */
-@NullMarked
-package dev.sorcha.peer.node.cli.monitor;
-
-import org.jspecify.annotations.NullMarked;

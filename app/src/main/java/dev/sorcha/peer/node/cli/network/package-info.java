@@ -1,5 +1,0 @@
-/** The commands that create a private network and manage its members. */
-@NullMarked
-package dev.sorcha.peer.node.cli.network;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands for the outbox and its dead letters. */
-@NullMarked
-package dev.sorcha.peer.node.cli.outbox;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands that list, inspect and move subscribers, and handle what they rejected. */
-@NullMarked
-package dev.sorcha.peer.node.cli.subscribers;
-
-import org.jspecify.annotations.NullMarked;

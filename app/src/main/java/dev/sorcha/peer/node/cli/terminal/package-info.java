@@ -1,5 +1,0 @@
-/** What a command shows its caller: the standard streams, text and tables, and exit codes. */
-@NullMarked
-package dev.sorcha.peer.node.cli.terminal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands that publish and read messages, list topics and verify envelopes. */
-@NullMarked
-package dev.sorcha.peer.node.cli.topics;
-
-import org.jspecify.annotations.NullMarked;

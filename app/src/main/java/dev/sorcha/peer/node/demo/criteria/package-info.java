@@ -1,5 +1,0 @@
-/** The command {@code bench}: measures the success criteria of the original services. */
-@NullMarked
-package dev.sorcha.peer.node.demo.criteria;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Parsers for files and arguments that several commands share. */
-@NullMarked
-package dev.sorcha.peer.node.input;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tells a service manager such as systemd about the state of the process. */
-@NullMarked
-package dev.sorcha.peer.node.service;
-
-import org.jspecify.annotations.NullMarked;
