@@ -75,7 +75,7 @@ public final class Outbox {
     /**
      * Whether a transaction may be offered now.
      *
-     * @param spill the number of transactions in line, if this one has had to wait; otherwise 0
+     * @param backlog the number of transactions in line, if this one has had to wait; otherwise 0
      */
     boolean mayOffer(Announcement what, int backlog);
   }

@@ -57,7 +57,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Guards the dependencies between packages, and the purity of the core: the same seed must give the
@@ -138,36 +137,6 @@ final class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(equivalentTo(Main.class), alwaysTrue()));
-  }
-
-  /** An import shows its module. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "core",
-        "base",
-        "store",
-        "topics",
-        "values",
-        "net",
-        "api",
-        "telemetry",
-        "node",
-        "app",
-        "sim",
-        "client"
-      })
-  void moduleHasItsOwnPackageRoot(String module) {
-    DescribedPredicate<JavaClass> inModule =
-        describe(
-            "are in the module " + module,
-            type ->
-                type.getSource()
-                    .orElseThrow()
-                    .getUri()
-                    .toString()
-                    .contains("/" + module + "/target/"));
-    check(classes().that(inModule).should().resideInAPackage(ROOT + "." + module + ".."));
   }
 
   /** Excludes I/O, threads, locks, loggers and libraries: only these packages are allowed. */

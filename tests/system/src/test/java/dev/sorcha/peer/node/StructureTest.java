@@ -82,6 +82,16 @@ final class StructureTest {
     assertThat(cycles(uses)).containsExactly(Set.of("a", "b", "c"));
   }
 
+  /** An import thus shows its module. */
+  @Test
+  void packagesBeginWithTheNameOfTheirModule() throws IOException {
+    assertThat(mainSources())
+        .filteredOn(file -> !moduleOf(file).equals("testkit"))
+        .isNotEmpty()
+        .allMatch(
+            file -> name(file).contains("/peer/" + Path.of(moduleOf(file)).getFileName() + "/"));
+  }
+
   @Test
   void noTwoClassesOfAModuleShareAName() throws IOException {
     Map<String, List<Path>> byName =

@@ -83,6 +83,8 @@ public final class NodeHttp implements AutoCloseable {
   private record Idle(Connection connection, long sinceNanos) {}
 
   /**
+   * A request.
+   *
    * @param target path and query
    * @param fields all fields but {@code Host}, {@code Content-Length} and {@code Expect}
    * @param content of a known size; null for a request without any
@@ -103,6 +105,8 @@ public final class NodeHttp implements AutoCloseable {
   }
 
   /**
+   * Creates a client that has no connection yet.
+   *
    * @param tls null for {@code http}
    */
   public NodeHttp(URI server, @Nullable SSLSocketFactory tls) {
