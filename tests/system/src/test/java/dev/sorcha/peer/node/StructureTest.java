@@ -118,8 +118,7 @@ final class StructureTest {
   void everyPackageSaysWhatItIsFor() throws IOException {
     assertThat(mainSources().stream().map(Path::getParent).distinct())
         .filteredOn(folder -> !Files.exists(folder.resolve("package-info.java")))
-        .as("only Main's package is described in another module")
-        .containsExactly(Checkout.file("app/src/main/java/dev/sorcha/peer/node"));
+        .isEmpty();
   }
 
   @Test

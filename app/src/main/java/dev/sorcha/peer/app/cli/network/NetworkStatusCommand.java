@@ -58,7 +58,7 @@ public final class NetworkStatusCommand extends WatchableCommand {
       description = "Output format (default: text). CSV needs --certificates.")
   private Format format = Format.TEXT;
 
-  /** The formats of a list, under the names with which this command was released. */
+  /** The formats of a list, under the names that the manual shows for this command. */
   private enum Format {
     TEXT(ListFormat.TABLE),
     JSON(ListFormat.JSON),
