@@ -15,10 +15,7 @@ public enum DeclineReason {
   TOPIC_NOT_GRANTED(3, "the leaf may not publish in this topic"),
 
   /** The sender is a leaf, and the transaction is not an envelope that it has signed. */
-  NOT_OWN_ENVELOPE(4, "a leaf may send only its own messages"),
-
-  /** The peer must finish a backlog first. Custody need not wait for it, and no attempt fails. */
-  BEHIND(5, "it is catching up");
+  NOT_OWN_ENVELOPE(4, "a leaf may send only its own messages");
 
   private final int number;
   private final String words;

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Handles announcements from peers. A wanted transaction goes to {@link Pulls}, or to the machine
@@ -41,7 +42,9 @@ public final class AnnouncementIntake {
   private final Pulls pulls;
   private final Refetches refetches;
   private final Announcer announcer;
-  private final LivePause pause;
+  private Predicate<PeerId> hasLog = _ -> false;
+  private Predicate<PeerId> canWait = _ -> false;
+  private boolean canStore = true;
   private boolean sweepArmed;
 
   /** Announced large transactions that {@link #takeLarge} has not taken. */
@@ -71,22 +74,30 @@ public final class AnnouncementIntake {
     this.pulls = pulls;
     this.refetches = refetches;
     this.announcer = announcer;
-    this.pause = new LivePause(neighbours);
   }
 
-  LivePause pause() {
-    return pause;
+  /**
+   * Names the peers whose transactions this node can get later.
+   *
+   * @param withLog those whose logs it reads
+   * @param waiting those whose outboxes wait without counting a failed attempt
+   */
+  public void canGetLaterFrom(Predicate<PeerId> withLog, Predicate<PeerId> waiting) {
+    hasLog = withLog;
+    canWait = waiting;
   }
 
-  /** Handles an announcement that this node has not asked for, which may wait for a backlog. */
+  public void onStorageChanged(boolean works) {
+    canStore = works;
+  }
+
+  /**
+   * Handles an announcement that this node has not asked for. While it cannot store, it drops those
+   * that it can get later without a reply, because its peers know its condition.
+   */
   void onLive(PeerId from, Announcement what, boolean wantsCustody, Instant now, Effects out) {
-    if (pause.drops(from, wantsCustody)) {
-      return;
-    }
-    if (!pause.holdsBack(from, wantsCustody) || holdings.has(what.id())) {
+    if (canStore || !(wantsCustody ? canWait : hasLog).test(from)) {
       onAnnounced(from, what, wantsCustody, now, out);
-    } else if (wantsCustody) {
-      neighbours.find(from).ifPresent(neighbour -> neighbour.declineAsBehind(what.id()));
     }
   }
 

@@ -242,8 +242,7 @@ public final class BodyIntake {
         neighbour.setReach(pushed.told());
       }
     }
-    boolean waits = announcementIntake.pause().holdsBack(from, wantsCustody);
-    if (wrong || held || waits || !hadCredit || transaction.size() > config.maxTransactionBytes()) {
+    if (wrong || held || !hadCredit || transaction.size() > config.maxTransactionBytes()) {
       if (hadCredit) {
         neighbour.window().release(cost);
       }

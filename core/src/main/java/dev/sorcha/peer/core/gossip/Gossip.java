@@ -90,11 +90,6 @@ public final class Gossip {
     return announcementIntake;
   }
 
-  /** Returns the part that lets new transactions wait for a backlog. */
-  public LivePause pause() {
-    return announcementIntake.pause();
-  }
-
   /** Returns the part that tracks the announced transactions that are missing here. */
   public Pulls pulls() {
     return pulls;

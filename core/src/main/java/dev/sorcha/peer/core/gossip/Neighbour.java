@@ -40,7 +40,6 @@ final class Neighbour {
 
   private List<TxId> requests = Collections.emptyList();
   private List<TxId> tooLarge = Collections.emptyList();
-  private List<TxId> postponed = Collections.emptyList();
   private List<TxId> notFound = Collections.emptyList();
 
   /** Own submissions of this batch whose submitter waits for this peer's copy. */
@@ -235,11 +234,6 @@ final class Neighbour {
     tooLarge = Batches.append(tooLarge, what);
   }
 
-  void declineAsBehind(TxId what) {
-    mark();
-    postponed = Batches.append(postponed, what);
-  }
-
   void onLoadQueued() {
     loads++;
   }
@@ -313,13 +307,6 @@ final class Neighbour {
         ids -> new Frame.Declined(ids, DeclineReason.TOO_LARGE),
         out);
     tooLarge = Collections.emptyList();
-    Batches.send(
-        id,
-        postponed,
-        Frame.MAX_ANNOUNCED,
-        ids -> new Frame.Declined(ids, DeclineReason.BEHIND),
-        out);
-    postponed = Collections.emptyList();
     Batches.send(id, notFound, Frame.MAX_ANNOUNCED, Frame.NotFound::new, out);
     notFound = Collections.emptyList();
     return sent;
@@ -348,7 +335,6 @@ final class Neighbour {
         isMarked
             || (requests.isEmpty()
                 && tooLarge.isEmpty()
-                && postponed.isEmpty()
                 && notFound.isEmpty()
                 && pushes.isEmpty()),
         "requests, pushes and refusals leave with their batch");

@@ -28,7 +28,6 @@ final class PushWindow {
   private long unused;
   private long unsaved;
   private boolean isGrantDue;
-  private boolean isPaused;
 
   PushWindow(Runnable onGrantDue) {
     this.onGrantDue = onGrantDue;
@@ -41,14 +40,6 @@ final class PushWindow {
       isEager = eager;
       planGrant();
     }
-  }
-
-  /** A paused window grants no further credit. */
-  void setPaused(boolean paused) {
-    if (isPaused && !paused) {
-      planGrant();
-    }
-    isPaused = paused;
   }
 
   boolean isOpen() {
@@ -90,7 +81,7 @@ final class PushWindow {
 
   /** Sends a grant, if one is due. */
   void flush(PeerId to, Effects out) {
-    long more = isPaused ? 0 : Math.max(0, free());
+    long more = Math.max(0, free());
     if (isGrantDue && (more > 0 || isEager != wasToldEager)) {
       unused += more;
       wasToldEager = isEager;

@@ -544,7 +544,7 @@ public enum FindingCode {
       Duration.ZERO,
       "Catching up",
       "The node reads a peer's log for the transactions that it has missed, oldest first. New"
-          + " transactions arrive meanwhile, and wait only behind a very long backlog. After an"
+          + " transactions arrive meanwhile. After an"
           + " interruption it continues where it was.",
       "nothing; keep the node running and connected",
       List.of()),

@@ -19,10 +19,7 @@ import java.util.function.Predicate;
  */
 public final class Backlogs {
 
-  /** Live traffic waits when the overtakers leave only this fraction of the capacity free. */
-  private static final int RESERVE_PART = 4;
-
-  /** A backlog that live traffic cannot wait for expires after this many times the capacity. */
+  /** A backlog expires when this many times the capacity have overtaken it. */
   private static final int MAX_CAPACITIES = 2;
 
   /**
@@ -38,9 +35,6 @@ public final class Backlogs {
     long overtakers;
     Optional<OptionalInstant> oldestInWindow = Optional.empty();
     long recordsInWindow;
-
-    /** Whether the read has ended, so that nothing needs to wait for it. */
-    boolean isPassed;
 
     /**
      * Whether hints have overtaken it. Every ID is then kept, because a hub does not date its
@@ -111,7 +105,6 @@ public final class Backlogs {
     if (backlog == null || records == 0) {
       return;
     }
-    backlog.isPassed &= !lackedOld;
     backlog.since = backlog.since.earlier(oldAt);
     backlog.keptSince = backlog.keptSince.earlier(oldAt);
     OptionalInstant oldest = oldAt.earlier(backlog.oldestInWindow.orElse(oldAt));
@@ -131,30 +124,12 @@ public final class Backlogs {
     return backlog == null ? limit : limit.earlier(backlog.since);
   }
 
-  /**
-   * New transactions were stored. Local submissions never wait, so they must not make a backlog
-   * expire that the traffic from peers waits for.
-   */
-  public void onOvertaken(long count, long capacity, Predicate<PeerId> isWaitedFor) {
-    backlogs.forEach((log, backlog) -> {
-      if (backlog.overtakers < capacity || !isWaitedFor.test(log)) {
-        backlog.overtakers += count;
-      }
-    });
+  /** New transactions were stored. */
+  public void onOvertaken(long count, long capacity) {
+    backlogs.values().forEach(backlog -> backlog.overtakers += count);
     if (backlogs.values().removeIf(it -> it.overtakers / MAX_CAPACITIES >= capacity)) {
       onChanged.run();
     }
-  }
-
-  /** The logs whose backlogs have little room left for overtakers, oldest first. */
-  public List<PeerId> crowded(long capacity) {
-    return backlogs.isEmpty()
-        ? List.of()
-        : backlogs.entrySet().stream()
-            .filter(it -> !it.getValue().isPassed)
-            .filter(it -> it.getValue().overtakers >= capacity - capacity / RESERVE_PART)
-            .map(Map.Entry::getKey)
-            .toList();
   }
 
   /**
@@ -166,7 +141,6 @@ public final class Backlogs {
     if (backlog == null) {
       return;
     }
-    backlog.isPassed = true;
     // The recent end of the backlog counts too, and makes up two fifths of the capacity.
     if (backlog.overtakers >= memory.capacity()
         || memory.horizon().filter(it -> fills(backlog, it)).isEmpty()) {

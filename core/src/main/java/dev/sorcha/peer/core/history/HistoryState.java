@@ -174,6 +174,16 @@ public final class HistoryState {
     times.onComplete(time, saved.completeUntil());
   }
 
+  /**
+   * Counts stored transactions.
+   *
+   * @param recent those that were new to the network
+   */
+  public void onStored(long recent, long old) {
+    searches.onStored(recent + old, memory.capacity());
+    backlogs.onOvertaken(recent, memory.capacity());
+  }
+
   public void releaseIdsThrough(long position) {
     releasedThrough = position;
     isDirty = true;

@@ -53,17 +53,11 @@ final class Attempt {
   /** A peer is gone: its refusal still counts, its silence does not. */
   void gone(PeerId peer) {
     told.remove(peer);
-    declined.remove(peer, DeclineReason.BEHIND);
   }
 
   /** Whether no peer is left that could take the transaction. */
   boolean isDeclinedByAll() {
-    return !declined.isEmpty() && !isPostponed() && declined.keySet().containsAll(told.keySet());
-  }
-
-  /** Whether a peer will take the transaction once it has caught up. */
-  private boolean isPostponed() {
-    return declined.containsValue(DeclineReason.BEHIND);
+    return !declined.isEmpty() && declined.keySet().containsAll(told.keySet());
   }
 
   boolean hasNoPeers() {
@@ -92,7 +86,7 @@ final class Attempt {
   /** Whether the attempt counts as failed. */
   boolean isFailure(BiPredicate<PeerId, Instant> wasResponsive) {
     boolean isUnwanted = !declined.isEmpty() || !idle(wasResponsive).isEmpty();
-    return !taken && (isDamaged || (isUnwanted && !isPostponed()));
+    return !taken && (isDamaged || isUnwanted);
   }
 
   /** The result as text. Equal results have equal text, so that they can be grouped. */

@@ -86,20 +86,6 @@ final class CustodyQueueTest {
         .isEqualTo("its bytes are damaged on this node");
   }
 
-  @Test
-  void solePeerThatIsBehindIsAskedOnceInEachAttemptAndNoneFails() {
-    bench.up(A);
-    bench.accepts(t);
-    for (int attempt = 1; attempt <= 10; attempt++) {
-      assertThat(bench.told).hasSize(attempt);
-      bench.postpones(A, t);
-      bench.passes(OutboxConfig.DEFAULT.attemptTime());
-    }
-
-    assertThat(bench.saved())
-        .noneMatch(it -> it instanceof Change.Attempted || it instanceof Change.Release);
-  }
-
   private void acceptBurst() {
     bench.up(A);
     for (int i = 0; i < 110; i++) {

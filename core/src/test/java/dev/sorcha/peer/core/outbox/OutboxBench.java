@@ -167,10 +167,6 @@ final class OutboxBench implements PeerSnapshot {
         outbox.custody().onDeclined(peer, transaction.id(), DeclineReason.TOO_LARGE, now, out));
   }
 
-  void postpones(PeerId peer, Transaction transaction) {
-    act(out -> outbox.custody().onDeclined(peer, transaction.id(), DeclineReason.BEHIND, now, out));
-  }
-
   void announces(PeerId peer, Transaction transaction) {
     act(out -> outbox.custody().onAnnounced(peer, transaction.id(), now, out));
   }

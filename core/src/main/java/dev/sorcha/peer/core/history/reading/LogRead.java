@@ -75,9 +75,6 @@ final class LogRead {
   private boolean hasRequestedBodies;
   private boolean lacksSome;
 
-  /** Whether the neighbour has left the latest request to its outbox. */
-  private boolean isDeferred;
-
   LogRead(
       PeerId peer,
       LogPosition after,
@@ -256,7 +253,6 @@ final class LogRead {
     for (ReadPage page : pages) {
       if (page.is(id, ReadPage.State.REQUESTED)) {
         onProgress(now);
-        isDeferred = false;
         meter.onFetched(body.size());
         if (local.isStored(id)) {
           settle(page, id);
@@ -287,7 +283,6 @@ final class LogRead {
         if (page.is(id, ReadPage.State.REQUESTED)) {
           settle(page, id);
           page.move(id, ReadPage.State.DEFERRED);
-          isDeferred = true;
           pagesPerRequest = 1;
         }
       }
@@ -392,16 +387,6 @@ final class LogRead {
   /** Whether no response of the neighbour or the store is outstanding. */
   boolean isQuiet() {
     return askedPages == 0 && fetchingBytes == 0 && pages.stream().allMatch(ReadPage::isChecked);
-  }
-
-  /** Whether the neighbour has begun to list its log. */
-  boolean isUnderWay() {
-    return next.position() != start;
-  }
-
-  /** Whether the read waits for transactions that only gossip or the neighbour's outbox brings. */
-  boolean needsGossip() {
-    return isDeferred || count(ReadPage.State.DEFERRED) + count(ReadPage.State.AWAITED) > 0;
   }
 
   /** Whether another log can be read meanwhile: at most a single page is on its way. */

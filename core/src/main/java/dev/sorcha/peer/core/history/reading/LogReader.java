@@ -107,7 +107,6 @@ public final class LogReader implements NeighbourLogs {
   private final LossDetector losses;
   private final IdRelease release;
   private final ReadProgress progress;
-  private final BacklogPriority priority;
   private Optional<LogSource> turn = Optional.empty();
   private OptionalInstant turnSince = OptionalInstant.NONE;
   private boolean needsStep;
@@ -131,15 +130,16 @@ public final class LogReader implements NeighbourLogs {
     this.losses = new LossDetector(config, state, sources, random);
     this.release = new IdRelease(config, state, sources);
     this.progress = new ReadProgress(config, reading);
-    this.priority = new BacklogPriority(state, sources);
-  }
-
-  public BacklogPriority priority() {
-    return priority;
   }
 
   public ReadProgress progress() {
     return progress;
+  }
+
+  /** Whether this node can find in a peer's log what it does not take from that peer now. */
+  public boolean canReadLater(PeerId peer) {
+    LogSource source = sources.get(peer);
+    return source != null && source.isLinked();
   }
 
   // Links.
@@ -223,7 +223,7 @@ public final class LogReader implements NeighbourLogs {
   @Override
   public boolean isBusyWith(PeerId peer, Instant now) {
     LogSource source = sources.get(peer);
-    if (source == null || isSuspended || priority.isActive()) {
+    if (source == null || isSuspended) {
       return source != null;
     }
     // An audit connection would end while it waits behind neighbours that withhold bodies.
@@ -264,7 +264,7 @@ public final class LogReader implements NeighbourLogs {
   @Override
   public boolean leavesClaimsToRead(PeerId peer, Instant now) {
     return state.memory().beginsWithBacklog()
-        && priority.canReadLater(peer)
+        && canReadLater(peer)
         && !isTransient(peer, now);
   }
 
@@ -485,7 +485,7 @@ public final class LogReader implements NeighbourLogs {
     }
     fetchedSinceTick = 0;
     sources.values().forEach(source -> source.planPostponedRetries(now));
-    if (!isSuspended && !priority.isActive()) {
+    if (!isSuspended) {
       losses.onTick(now, out);
     }
     needsStep = true;
@@ -505,10 +505,9 @@ public final class LogReader implements NeighbourLogs {
     }
     needsStep = false;
     List.copyOf(reading).forEach(source -> complete(source, now, out));
-    priority.update(now);
     Optional<LogSource> waiting = isSuspended ? Optional.empty() : next(now);
     boolean isOver = waiting.isPresent() && turnSince.isBefore(now.minus(TURN));
-    turn.ifPresent(source -> advance(source, !isOver && !priority.holdsBack(source), now, out));
+    turn.ifPresent(source -> advance(source, !isOver, now, out));
     if (waiting.isPresent()
         && turn.flatMap(LogSource::read).filter(read -> !read.mayYield()).isEmpty()) {
       turn.ifPresent(LogSource::onYielded);
@@ -524,8 +523,7 @@ public final class LogReader implements NeighbourLogs {
   private Optional<LogSource> next(Instant now) {
     for (LogSource source : sources.values()) {
       if (source.wantsTurn(now)
-          && !turn.equals(Optional.of(source))
-          && !priority.holdsBack(source)) {
+          && !turn.equals(Optional.of(source))) {
         return Optional.of(source);
       }
     }

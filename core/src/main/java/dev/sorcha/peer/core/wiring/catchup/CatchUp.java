@@ -126,7 +126,7 @@ public final class CatchUp {
     this.reader = reading.reader;
     this.reconcile = reading.reconcile;
     gossip.bodies().leaveBacklogsTo(reader::onSubmissionOf);
-    gossip.pause().applyTo(reader.priority()::canReadLater, streams::speaksOurs);
+    gossip.announcements().canGetLaterFrom(reader::canReadLater, streams::speaksOurs);
     var served =
         new LogServer.Local(
             config.roles().distributes(),

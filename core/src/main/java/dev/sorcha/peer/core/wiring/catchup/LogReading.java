@@ -122,16 +122,15 @@ final class LogReading implements LogReader.Local {
     held.onTime(now);
     long recent = held.end() - countedThrough;
     if (recent + keptOld > 0) {
-      reader.priority().onStored(recent, keptOld, now);
+      state.onStored(recent, keptOld);
       unmeasured += recent + keptOld;
       countedThrough = held.end();
       keptOld = 0;
     }
   }
 
-  /** Acts on the reader's step: gossip may have to pause, and the state to be saved. */
+  /** Acts on the reader's step: the state may have to be saved. */
   void finishBatch(Instant now, Effects out) {
-    gossip.pause().setPaused(reader.priority().isActive());
     if (isMeasurementDue()) {
       unmeasured = 0;
       reader.onLogGrown();

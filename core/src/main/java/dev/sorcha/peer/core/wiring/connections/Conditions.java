@@ -56,7 +56,7 @@ public final class Conditions {
 
   public void onStorageChanged(boolean canStore, Instant now, Effects out) {
     own.onStorageChanged(canStore);
-    gossip.pause().onStorageChanged(canStore);
+    gossip.announcements().onStorageChanged(canStore);
     catchUp.reader().onStorageChanged(canStore, now, out);
     catchUp.recovery().comparisons().onStorageChanged(canStore);
     // Peers must hear even of a state that ends in this batch, to repeat what was dropped in it.

@@ -336,18 +336,17 @@ final class LogReaderTest {
   }
 
   @Test
-  void recentEndOfALongBacklogNeitherEndsItsHoldNorMakesTrafficWaitAfterwards() {
+  void recentEndOfALongBacklogDoesNotEndItsHold() {
     beginEndlessBacklog(true, 0);
     Backlogs backlogs = state.backlogs();
     var horizon = new LogMemory.Horizon(now.plusSeconds(1), Instant.EPOCH, now.plusSeconds(2));
     var filled = new LogMemory(9_000, 8_500, Optional.of(horizon), 8_000, 1_000, 10);
 
-    backlogs.onOvertaken(800, 1_000, _ -> false);
+    backlogs.onOvertaken(800, 1_000);
     backlogs.onPassed(HUB, filled);
     assertThat(backlogs.state()).containsKey(HUB);
-    assertThat(backlogs.crowded(1_000)).isEmpty();
 
-    backlogs.onOvertaken(200, 1_000, _ -> false);
+    backlogs.onOvertaken(200, 1_000);
     backlogs.onPassed(HUB, filled);
     assertThat(backlogs.state()).isEmpty();
   }
@@ -911,17 +910,14 @@ final class LogReaderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void onlyAMembersEndlessBacklogKeepsOtherNeighboursWaiting(boolean isMember) {
+  void endlessBacklogKeepsIdsUntilTwiceTheMemoryHasOvertakenIt(boolean isMember) {
     beginEndlessBacklog(isMember, 0);
-    reader.priority().onStored(749, 0, now);
-    pass(1);
-    assertThat(reader.priority().isActive()).isFalse();
+    state.onStored(1_999, 0);
+    assertThat(state.idHolds().backlogs()).containsKey(HUB);
 
-    reader.priority().onStored(1, 0, now);
-    link(OTHER);
-    pass(1);
+    state.onStored(1, 0);
 
-    assertThat(reader.priority().isActive()).isEqualTo(isMember);
+    assertThat(state.idHolds().backlogs()).isEmpty();
   }
 
   @ParameterizedTest

@@ -21,7 +21,7 @@ final class BusyReturnTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void liveTrafficWaitsBeforeTheTableFills(boolean isPrivate) {
+  void liveTrafficOvertakesABacklogAtOnceAndIsNotRepeated(boolean isPrivate) {
     Script.check(
         Scenario.small(isPrivate, 2).with(Mode.THIN_LINE),
         script -> {
@@ -30,21 +30,20 @@ final class BusyReturnTest {
           Node member = script.startBehind(archive);
           List<Tracked> all = returnToBacklog(script, member, archive);
 
-          long mostRows = 0;
-          for (int i = 0; i < 60; i++) {
-            all.addAll(script.submit(archive, i < 30 ? 20 : 0));
-            script.pass(Duration.ofSeconds(i < 30 ? 0 : 10));
-            mostRows = Math.max(mostRows, DisplacedRows.count(member));
-          }
+          // Twice the memory would end the hold.
+          List<Tracked> live = script.submit(archive, 2 * IDS - 40, Duration.ofMillis(200));
+          script.pass(Duration.ofSeconds(5));
 
+          assertThat(live).allMatch(member.history::hasStanding);
+          assertThat(all).as("the backlog").anyMatch(it -> !member.history.hasStanding(it));
+          assertThat(DisplacedRows.count(member)).isPositive();
           expectEachOnce(script, member, all);
           script.expectNoRepeat(other);
-          assertThat(mostRows).isBetween(1L, (long) IDS);
         });
   }
 
   @Test
-  void secondNeighbourWaitsTooAndGetsNoDeadLetters() {
+  void secondNeighbourGetsCustodyDuringABacklog() {
     Script.check(
         PRIVATE,
         script -> {
@@ -53,7 +52,7 @@ final class BusyReturnTest {
           Node member = script.start();
           List<Tracked> all = returnToBacklog(script, member, archive);
 
-          all.addAll(script.submit(sender, 600));
+          all.addAll(script.submit(sender, 2 * IDS - 40));
 
           expectEachOnce(script, member, all);
           script.expectEmptyOutbox(sender);

@@ -128,40 +128,6 @@ final class Ledger {
     }
   }
 
-  /** A node sends a reader a page of its log. */
-  void listed(Node log, Node reader, Frame.History.Page page) {
-    if (page.next() < page.end()) {
-      reader.history.readingSince.putIfAbsent(log, simulation.nanos());
-    } else {
-      reader.history.readingSince.remove(log);
-    }
-  }
-
-  /**
-   * Whether live traffic may wait at a node. It has had a backlog without a break, and has stored
-   * three quarters of its memory meanwhile.
-   *
-   * @param readingSince when its oldest unfinished read began, or else the live submission
-   */
-  private boolean isInLongBacklog(Node node, Node origin, long readingSince) {
-    long behindSince = readingSince;
-    for (NodeHistory.Entry earlier : origin.history.bySequence.reversed().values()) {
-      NodeHistory.Entry copy = node.history.latest.get(earlier.tracked.id());
-      long dueAt = earlier.storedAt + SPREAD_TIME.toNanos();
-      if (node.history.joinedAt < earlier.storedAt
-          && dueAt < behindSince
-          && (copy == null
-              ? origin.running().orElseThrow().holds(earlier.tracked.id())
-              : copy.storedAt >= behindSince)) {
-        behindSince = dueAt;
-      }
-    }
-    long since = behindSince;
-    long stored =
-        node.history.bySequence.values().stream().filter(it -> it.storedAt >= since).count();
-    return !node.isArchive && 4 * stored >= 3L * scenario.idsOf(node);
-  }
-
   private void expectSoon(Node origin, Node peer, Tracked tracked) {
     if (peer.isLeaf) {
       // A hub passes a message on in its order, so it may first wait for an earlier one.
@@ -179,11 +145,6 @@ final class Ledger {
                 && Stream.of(origin, peer)
                     .allMatch(it -> it.isHealthy() && it.disturbedAt < calmSince);
     if (isCalm.getAsBoolean()) {
-      long readingSince =
-          peer.history.readingSince.entrySet().stream()
-              .filter(it -> network.areLinked(peer, it.getKey(), Duration.ZERO))
-              .map(Map.Entry::getValue)
-              .reduce(tracked.acceptedAt, Math::min);
       Duration limit = SPREAD_TIME.plus(backlogTime(origin, peer));
       simulation.after(
           limit,
@@ -192,8 +153,7 @@ final class Ledger {
                 && isCalm.getAsBoolean()
                 && (!origin.isLeaf || origin.rights.mayPublishSince(calmSince, tracked))
                 && slowedUntil.getOrDefault(origin.firstId(), -1L) < tracked.acceptedAt
-                && !isBehindRefusedMessages(origin, tracked, calmSince)
-                && !isInLongBacklog(peer, origin, readingSince)) {
+                && !isBehindRefusedMessages(origin, tracked, calmSince)) {
               transcript.violated(
                   Promise.SPREADS_AT_ONCE,
                   "%s lacks %s, which %s accepted %s ago",

@@ -488,8 +488,6 @@ final class Network {
       world.cursorCheck.onSent(run.node, end.peer.node, frame);
       if (frame instanceof Frame.Stored stored) {
         stored.ids().forEach(id -> world.ledger.acknowledged(run.node, end.peer.node, id));
-      } else if (frame instanceof Frame.History.Page page) {
-        world.ledger.listed(run.node, end.peer.node, page);
       } else if (frame instanceof Frame.History.Hints hints) {
         world.priorities.onSent(run.node, hints);
       }

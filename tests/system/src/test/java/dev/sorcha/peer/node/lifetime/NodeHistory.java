@@ -44,9 +44,6 @@ final class NodeHistory {
   /** Why each repeated transaction was last delivered again. */
   final Map<Tracked, Cause> repeats = new HashMap<>();
 
-  /** Since when each neighbour has been listing its log without reaching the end. */
-  final Map<Node, Long> readingSince = new HashMap<>();
-
   /** How often a restore or a damaged database may have moved cursors back. */
   int rollbacks;
 

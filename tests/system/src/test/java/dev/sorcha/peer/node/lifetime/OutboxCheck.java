@@ -85,9 +85,6 @@ final class OutboxCheck {
   private final Map<Node, Heard> heard = new HashMap<>();
   private final Map<Offer, Long> refusedAt = new HashMap<>();
 
-  /** When a peer last said that it must finish a backlog first. */
-  private final Map<Offer, Long> postponedAt = new HashMap<>();
-
   private final Map<Entry, Integer> failedAttempts = new HashMap<>();
 
   OutboxCheck(World world) {
@@ -170,10 +167,8 @@ final class OutboxCheck {
         peer.cannotStoreUntil =
             condition.cannotStore() ? Holdings.NEVER : Math.min(peer.cannotStoreUntil, now());
       }
-      case Frame.Declined(var ids, var reason) ->
-          ids.forEach(id ->
-              (reason == DeclineReason.BEHIND ? postponedAt : refusedAt)
-                  .put(new Offer(by.run.node, peer.id, id), now()));
+      case Frame.Declined(var ids, _) ->
+          ids.forEach(id -> refusedAt.put(new Offer(by.run.node, peer.id, id), now()));
       default -> {}
     }
   }
@@ -249,7 +244,7 @@ final class OutboxCheck {
   }
 
   private boolean hasDeclined(Offer offer) {
-    return refusedAt.containsKey(offer) || postponedAt.containsKey(offer);
+    return refusedAt.containsKey(offer);
   }
 
   /**
@@ -300,14 +295,13 @@ final class OutboxCheck {
     }
   }
 
-  /** Time spent offline, or waiting for a peer's backlog or disk, does not count. */
+  /** Time spent offline, or waiting for a peer's disk, does not count. */
   private boolean hasFailedToTake(Heard by, Peer peer, Tracked tracked, Duration attempt) {
     Offer offer = new Offer(by.run.node, peer.id, tracked.id());
     long begunAfter = ago(attempt.plus(REACTION));
     return refusedAt.getOrDefault(offer, LONG_AGO) > begunAfter
         || ((peer.heardAt > begunAfter || seemsLegacy(by, peer))
             && peer.cannotStoreUntil != Holdings.NEVER
-            && postponedAt.getOrDefault(offer, LONG_AGO) < ago(attempt.minus(REACTION))
             && world.everyNode.stream().noneMatch(it -> it.isLeaf && it.keys.contains(peer.id)));
   }
 
