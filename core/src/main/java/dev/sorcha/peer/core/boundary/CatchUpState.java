@@ -28,6 +28,8 @@ import java.util.Map;
  *     none if it always has
  * @param rolledBackAt when a member last showed a cursor in a part of this node's log that a
  *     restore or rollback has undone; none if no member has
+ * @param hasCaughtUp whether this node has read a member's log to its end and taken that member's
+ *     cursors
  * @param idHolds the reads for which the store keeps displaced IDs
  * @param unserved the bodies behind the cursors that this node asks for again
  * @param hubs on a leaf, the patterns for which its cursors hold
@@ -44,6 +46,7 @@ public record CatchUpState(
     OptionalInstant completeUntil,
     OptionalInstant untrackedUntil,
     OptionalInstant rolledBackAt,
+    boolean hasCaughtUp,
     IdHolds idHolds,
     List<Unserved> unserved,
     Map<PeerId, HubReading> hubs) {
@@ -83,6 +86,7 @@ public record CatchUpState(
         now,
         OptionalInstant.NONE,
         OptionalInstant.NONE,
+        false,
         IdHolds.NONE,
         List.of(),
         Collections.emptyMap());
@@ -202,7 +206,7 @@ public record CatchUpState(
                 Cursor.indirect(cursor.position().at(through), through, OptionalInstant.NONE));
           }
         });
-    return withOnlyVouched(passed, IdHolds.NONE);
+    return withOnlyVouched(passed, false, IdHolds.NONE);
   }
 
   /** Returns this state for a node that has lost nothing, but must compare all logs again. */
@@ -210,10 +214,11 @@ public record CatchUpState(
     Map<PeerId, Cursor> all = new LinkedHashMap<>(vouched);
     cursors.forEach((peer, cursor) ->
         all.merge(peer, cursor, (further, own) -> further.passingOver(own.passedOver())));
-    return withOnlyVouched(all, idHolds);
+    return withOnlyVouched(all, hasCaughtUp, idHolds);
   }
 
-  private CatchUpState withOnlyVouched(Map<PeerId, Cursor> remaining, IdHolds holds) {
+  private CatchUpState withOnlyVouched(
+      Map<PeerId, Cursor> remaining, boolean isCaughtUp, IdHolds holds) {
     return new CatchUpState(
         Collections.emptyMap(),
         remaining,
@@ -226,6 +231,7 @@ public record CatchUpState(
         completeUntil,
         untrackedUntil,
         rolledBackAt,
+        isCaughtUp,
         holds,
         List.of(),
         Collections.emptyMap());

@@ -333,10 +333,7 @@ final class Neighbour {
     acks.checkInvariants();
     Check.invariant(
         isMarked
-            || (requests.isEmpty()
-                && tooLarge.isEmpty()
-                && notFound.isEmpty()
-                && pushes.isEmpty()),
+            || (requests.isEmpty() && tooLarge.isEmpty() && notFound.isEmpty() && pushes.isEmpty()),
         "requests, pushes and refusals leave with their batch");
     Check.invariant(
         isMarked || isListed || (acks.isEmpty() && (announcements.size() == 0 || !hasStream)),

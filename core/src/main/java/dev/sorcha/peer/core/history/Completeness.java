@@ -21,6 +21,7 @@ public final class Completeness {
   private OptionalInstant completeUntil = OptionalInstant.NONE;
   private OptionalInstant untrackedUntil = OptionalInstant.NONE;
   private OptionalInstant rolledBackAt = OptionalInstant.NONE;
+  private boolean hasCaughtUp;
 
   Completeness(Runnable onChanged) {
     this.onChanged = onChanged;
@@ -32,6 +33,7 @@ public final class Completeness {
     completeUntil = saved.completeUntil();
     untrackedUntil = saved.untrackedUntil();
     rolledBackAt = saved.rolledBackAt().atMost(now);
+    hasCaughtUp = saved.hasCaughtUp();
   }
 
   /**
@@ -71,6 +73,18 @@ public final class Completeness {
 
   OptionalInstant rolledBackAt() {
     return rolledBackAt;
+  }
+
+  /** See {@link CatchUpState#hasCaughtUp}. */
+  public boolean hasCaughtUp() {
+    return hasCaughtUp;
+  }
+
+  public void onCaughtUp() {
+    if (!hasCaughtUp) {
+      hasCaughtUp = true;
+      onChanged.run();
+    }
   }
 
   /** Whether this node still has what it stored itself at a time, which a rollback may undo. */

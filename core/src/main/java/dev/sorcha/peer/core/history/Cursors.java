@@ -145,6 +145,11 @@ public final class Cursors {
         .reduce(state.times().untrackedUntil(), OptionalInstant::later);
   }
 
+  /** The furthest position in a log that this node has reached or a neighbour has vouched for. */
+  public long furthestIn(PeerId log) {
+    return underAnyKey(log).mapToLong(it -> it.position().position()).max().orElse(0);
+  }
+
   private long passedOver(PeerId log) {
     return known(log).mapToLong(Cursor::passedOver).max().orElse(0);
   }
@@ -162,9 +167,11 @@ public final class Cursors {
   /**
    * Applies the {@link GapRule}, and notes a range from before the join as passed over.
    *
+   * @param trustsDates whether the date of a late copy can show that it is no gap
    * @return whether the range is no gap
    */
-  public boolean settle(SkippedRange range, long joinPosition, OptionalInstant presumedUntil) {
+  public boolean settle(
+      SkippedRange range, long joinPosition, OptionalInstant presumedUntil, boolean trustsDates) {
     Completeness times = state.times();
     if (isSelf(range.log())) {
       return covers(range);
@@ -174,7 +181,11 @@ public final class Cursors {
     }
     GapRule.Verdict verdict =
         GapRule.judge(
-            range, this::underAnyKey, times.firstStartTime(), joinPosition, presumedUntil);
+            trustsDates || range.hasCopy(it -> it.through() > 0) ? range : range.withoutCopy(),
+            this::underAnyKey,
+            trustsDates ? times.firstStartTime() : OptionalInstant.NONE,
+            joinPosition,
+            presumedUntil);
     if (verdict == GapRule.Verdict.BEFORE_JOIN) {
       times.onPassedOver(range.spreadBy());
       if (range.through().position() <= joinPosition) {

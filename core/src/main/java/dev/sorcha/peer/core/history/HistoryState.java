@@ -248,6 +248,7 @@ public final class HistoryState {
               times.completeUntil(),
               times.untrackedUntil(),
               times.rolledBackAt(),
+              times.hasCaughtUp(),
               idHolds(),
               unserved.outstanding(),
               hubs.state());

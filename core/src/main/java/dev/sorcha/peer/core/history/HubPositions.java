@@ -100,6 +100,10 @@ public final class HubPositions {
     onChanged.run();
   }
 
+  public boolean isLeaf() {
+    return isLeaf;
+  }
+
   /**
    * Returns the leaf's part of a request. A cursor without patterns counts for its present rights.
    */

@@ -145,6 +145,7 @@ final class CursorsTest {
             OptionalInstant.of(NOW),
             OptionalInstant.of(NOW),
             OptionalInstant.NONE,
+            false,
             IdHolds.NONE,
             List.of(),
             Map.of());

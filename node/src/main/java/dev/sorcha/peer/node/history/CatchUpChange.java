@@ -93,6 +93,7 @@ enum CatchUpChange {
         OptionalInstant.NONE,
         state.untrackedUntil(),
         state.rolledBackAt(),
+        state.hasCaughtUp(),
         state.idHolds(),
         state.unserved(),
         Map.of());

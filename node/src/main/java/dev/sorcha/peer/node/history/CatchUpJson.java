@@ -30,6 +30,7 @@ final class CatchUpJson {
     json.put("completeUntil", state.completeUntil().orEpoch().toEpochMilli());
     json.put("rolledBackAt", state.rolledBackAt().orEpoch().toEpochMilli());
     json.put("untrackedUntil", state.untrackedUntil().orEpoch().toEpochMilli());
+    json.put("caughtUp", state.hasCaughtUp());
     json.put("cursors", write(state.cursors()));
     json.put("vouched", write(state.vouched()));
     json.put("copiedThrough", writePositions(state.copiedThrough()));
@@ -154,6 +155,7 @@ final class CatchUpJson {
         optionalTime(json, "completeUntil"),
         optionalTime(json, EarlierHistory.untrackedUntilIn(json)),
         optionalTime(json, "rolledBackAt"),
+        json.path("caughtUp").asBoolean(EarlierHistory.hasCaughtUp(json)),
         idHolds(json.path("idHolds")),
         json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList(),
         LeafJson.readReadings(json.path("hubs")));

@@ -374,6 +374,7 @@ public final class HistoryFile implements LogPages.Identity {
         OptionalInstant.of(completeUntil),
         isEmpty ? OptionalInstant.NONE : OptionalInstant.of(completeUntil),
         OptionalInstant.NONE,
+        false,
         IdHolds.NONE,
         List.of(),
         Map.of());

@@ -46,6 +46,7 @@ final class CatchUpJsonTest {
             OptionalInstant.of(at(3)),
             OptionalInstant.of(at(4)),
             OptionalInstant.of(at(5)),
+            true,
             new IdHolds(
                 List.of(
                     new IdHolds.Search(
@@ -87,6 +88,16 @@ final class CatchUpJsonTest {
     assertThat(json).containsEntry("completeSince", 0L).containsEntry("rolledBackAt", 0L);
     assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(json)))
         .isEqualTo(CatchUpState.NONE);
+  }
+
+  @Test
+  void migratedStateHasCaughtUpOnlyIfItHasACursor() {
+    String withCursor =
+        "{\"cursors\": {\"%s\": {\"run\": 7, \"position\": 90}}}".formatted(HUB.hex());
+
+    assertThat(CatchUpJson.read(JsonMapper.shared().readTree(withCursor)).hasCaughtUp()).isTrue();
+    assertThat(CatchUpJson.read(JsonMapper.shared().readTree("{\"cursors\": {}}")).hasCaughtUp())
+        .isFalse();
   }
 
   @Test

@@ -40,6 +40,10 @@ public record SkippedRange(PeerId log, LogPosition through, Instant storedBy, Op
     return copy.filter(condition).isPresent();
   }
 
+  public SkippedRange withoutCopy() {
+    return new SkippedRange(log, through, storedBy);
+  }
+
   /** The time by which all the records had reached the network. */
   public Instant spreadBy() {
     return copy.map(Copy::firstSeen).orElse(storedBy);

@@ -99,6 +99,19 @@ final class LogAccount {
     return joinPosition;
   }
 
+  /**
+   * Whether a date can show that records are no gap. A full member that has caught up has a cursor
+   * in every log that existed then, and a wrong clock must not hide what follows it.
+   */
+  private boolean trustsDates() {
+    return !source.isMember() || state.hubs().isLeaf() || !state.times().hasCaughtUp();
+  }
+
+  /** The most that the log may say to predate this node. */
+  long maxJoinPosition() {
+    return trustsDates() ? Long.MAX_VALUE : cursors.furthestIn(peer);
+  }
+
   Optional<Shortfall> shortfall() {
     return shortfall;
   }
@@ -233,23 +246,24 @@ final class LogAccount {
   /** Returns whether a range of this log, or one that its node has passed over, is no gap. */
   boolean settle(SkippedRange range) {
     if (range.log().equals(peer)) {
-      return cursors.settle(range, joinPosition, presumedUntil(peer, !isFirstRead));
+      return cursors.settle(range, joinPosition, presumedUntil(peer, !isFirstRead), trustsDates());
     }
     Optional<Cursor> own = cursors.of(range.log());
-    // Without a cursor there, time chooses where this node starts.
-    long byTime =
-        state.times().firstStartTime().isBefore(range.storedBy()) ? 0 : range.through().position();
+    // Without a cursor there, time chooses where a new node starts.
+    boolean isBeforeJoin =
+        trustsDates() && !state.times().firstStartTime().isBefore(range.storedBy());
     return cursors.settle(
         range,
-        own.map(Cursor::joinPosition).orElse(byTime),
-        presumedUntil(range.log(), own.isPresent()));
+        own.map(Cursor::joinPosition).orElse(isBeforeJoin ? range.through().position() : 0),
+        presumedUntil(range.log(), own.isPresent()),
+        trustsDates());
   }
 
   /** See {@code GapRule.judge}. */
   private OptionalInstant presumedUntil(PeerId log, boolean hadCursor) {
     OptionalInstant untracked = hadCursor ? OptionalInstant.NONE : cursors.untrackedUntil(log);
     return switch (source.relation()) {
-      case MEMBER -> untracked;
+      case MEMBER -> trustsDates() ? untracked : OptionalInstant.NONE;
       case OUTSIDER ->
           hadCursor || config.wantsFullHistory() ? untracked : state.times().completeUntil();
       case TRANSIENT -> state.times().completeUntil();
@@ -331,6 +345,7 @@ final class LogAccount {
     }
     offer = Optional.empty();
     if (source.isMember()) {
+      state.times().onCaughtUp();
       List<PeerId> keys = cursors.keysOf(peer).toList();
       cursors.of(peer).ifPresent(own -> state.losses().recover(keys, peer, own));
       taken.entries().stream()

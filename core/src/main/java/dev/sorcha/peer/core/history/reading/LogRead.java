@@ -125,10 +125,11 @@ final class LogRead {
     return askedPages > 0 && page.after() == next.position();
   }
 
-  void onPage(Frame.History.Page page, Instant now, Effects out) {
+  void onPage(Frame.History.Page page, long maxJoinPosition, Instant now, Effects out) {
     boolean isLast = page.details().isLast();
     Optional<PageDetails.FirstContact> first = page.details().firstContact();
-    joinPosition = first.map(PageDetails.FirstContact::joinPosition).orElse(joinPosition);
+    joinPosition =
+        first.map(it -> Math.min(it.joinPosition(), maxJoinPosition)).orElse(joinPosition);
     // A page gives no positions for what it cannot supply, so the part after the join is read
     // again.
     long after = first.map(PageDetails.FirstContact::start).orElse(page.after());

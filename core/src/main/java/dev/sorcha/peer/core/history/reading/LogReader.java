@@ -263,9 +263,7 @@ public final class LogReader implements NeighbourLogs {
 
   @Override
   public boolean leavesClaimsToRead(PeerId peer, Instant now) {
-    return state.memory().beginsWithBacklog()
-        && canReadLater(peer)
-        && !isTransient(peer, now);
+    return state.memory().beginsWithBacklog() && canReadLater(peer) && !isTransient(peer, now);
   }
 
   public boolean isReading() {
@@ -326,7 +324,7 @@ public final class LogReader implements NeighbourLogs {
         || source(from).restartIfOutdated(now)) {
       return;
     }
-    read.onPage(page, now, out);
+    read.onPage(page, source(from).account().maxJoinPosition(), now, out);
   }
 
   /** The store has looked up the transactions of the page that ends at a position. */
@@ -522,8 +520,7 @@ public final class LogReader implements NeighbourLogs {
 
   private Optional<LogSource> next(Instant now) {
     for (LogSource source : sources.values()) {
-      if (source.wantsTurn(now)
-          && !turn.equals(Optional.of(source))) {
+      if (source.wantsTurn(now) && !turn.equals(Optional.of(source))) {
         return Optional.of(source);
       }
     }

@@ -31,6 +31,13 @@ public final class EarlierHistory {
   }
 
   /**
+   * Releases up to 0.5.0 did not save whether the node has caught up. Any cursor counts as that.
+   */
+  public static boolean hasCaughtUp(JsonNode catchUp) {
+    return !catchUp.path("cursors").isEmpty();
+  }
+
+  /**
    * The member that says until when the node lacked a cursor for some members. Version 0.2.0 did
    * not save it, and in a large network kept cursors only for its neighbours.
    */

@@ -2,7 +2,6 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.CopyStates;
-import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;

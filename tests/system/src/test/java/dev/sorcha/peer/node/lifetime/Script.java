@@ -83,6 +83,13 @@ final class Script {
     return start(node);
   }
 
+  /** Starts a node whose clock is this far ahead from its first start on. */
+  Node startWithClock(Duration error) {
+    Node node = world.add(false, 1);
+    node.clock.setError(world.simulation.nanos(), error);
+    return start(node);
+  }
+
   Node startArchive() {
     return start(world.add(true, 1));
   }

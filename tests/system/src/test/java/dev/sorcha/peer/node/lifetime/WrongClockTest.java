@@ -36,6 +36,24 @@ final class WrongClockTest {
   }
 
   @Test
+  void slowClockThatIsCorrectedWhileItsNodeIsStoppedHidesNoGap() {
+    Script.check(script -> {
+      Node reader = script.start();
+      Node sender = script.start();
+      script.pass(Script.EXCHANGE);
+      script.connectOnly(sender);
+      Node newcomer = script.startWithClock(Duration.ofHours(-10));
+      List<Tracked> missed = script.submit(sender, 50).subList(0, 5);
+      script.pass(Script.EXCHANGE);
+      script.restartWithClock(newcomer, Duration.ZERO);
+      script.connectOnly(reader, newcomer);
+      script.pass(Script.EVICTION);
+      script.expectGap(reader, missed);
+      script.connectAll();
+    });
+  }
+
+  @Test
   void clockThatWasSetBackBeforeAReaderJoinedMayCauseARepeat() {
     Script.check(
         Scenario.small(false, 0),
