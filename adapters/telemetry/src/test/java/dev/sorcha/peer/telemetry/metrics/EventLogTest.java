@@ -29,7 +29,8 @@ final class EventLogTest {
   private static final PeerId PEER = new PeerId("b".repeat(64));
   private static final TxId TX = TxId.hash(new byte[] {1});
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger(EventLog.class);
+  private final Logger logger =
+      (Logger) LoggerFactory.getLogger("dev.sorcha.peer.node.metrics.EventLog");
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
   private final EventLog log = new EventLog();
 
