@@ -175,6 +175,9 @@ public final class Pem {
     }
     // A view, because copies of a list of 20 MiB would fill a small heap.
     CharBuffer content = CharBuffer.wrap(text, part.start("content"), part.end("content"));
+    if (content.chars().allMatch(Character::isWhitespace)) {
+      throw new IOException(name + " is empty");
+    }
     try {
       if (BASE64.matcher(content).matches()) {
         byte[] der = Base64.getMimeDecoder().decode(ISO_8859_1.encode(content)).array();

@@ -292,6 +292,7 @@ public enum FindingCode {
           + " peer fails, and 'sorcha-peer peers rm ID' forgets one that will not return",
       List.of(
           "net.no-free-link",
+          "peer.too-old",
           "bootstrap.failing",
           "bootstrap.other-key",
           "network.removed",

@@ -60,6 +60,14 @@ final class BoardTest {
   }
 
   @Test
+  void nodeWhoseOnlyPeersAreTooOldNamesThatAsTheCause() {
+    Finding tooOld = new Finding(FindingCode.PEER_TOO_OLD, "too old");
+    at(0, tooOld, OFFLINE);
+
+    assertThat(at(20, tooOld, OFFLINE).verdict().summary()).isEqualTo("too old");
+  }
+
+  @Test
   void causeTakesSeverityOfWorstConsequence() {
     at(0, ALONE, OFFLINE);
     HealthVerdict verdict = at(20, ALONE, OFFLINE).verdict();

@@ -105,7 +105,7 @@ public record NodeFolder(Path path) {
       String token = EncodedText.decode(bytes).strip();
       if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
         throw new CommandFailed(
-            ExitCode.USAGE, file + ": no token in it (expected: the node's api.token)");
+            ExitCode.USAGE, file + ": no token in it (expected: the node's api.token, in UTF-8)");
       }
       return token;
     } catch (IOException unreadable) {

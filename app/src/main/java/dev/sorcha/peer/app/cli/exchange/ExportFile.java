@@ -170,7 +170,7 @@ final class ExportFile {
       sayPruned(from + 1, Math.min(news.head().start(), through));
       end = copy(news, done);
     } catch (IOException broken) {
-      throw incomplete(String.valueOf(broken.getMessage()));
+      throw incomplete("it may have stopped (" + broken.getMessage() + ")");
     }
     summary(done, end, output);
   }
