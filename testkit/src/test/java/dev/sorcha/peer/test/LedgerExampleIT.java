@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.sorcha.peer.client.Peer;
+import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
 import java.io.File;
 import java.io.IOException;
@@ -339,11 +340,9 @@ final class LedgerExampleIT {
 
   /** Returns the example's classes and the two dependencies that its POM declares. */
   private static String classPath() throws Exception {
-    List<String> paths = new ArrayList<>(List.of(classes.toString()));
-    for (Class<?> type : List.of(Peer.class, org.sqlite.JDBC.class)) {
-      paths.add(
-          Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
-    }
-    return String.join(File.pathSeparator, paths);
+    Path sqlite =
+        Path.of(org.sqlite.JDBC.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path client = Checkout.file("client/target/shaded/sorcha-peer-client.jar");
+    return String.join(File.pathSeparator, classes.toString(), client.toString(), sqlite.toString());
   }
 }

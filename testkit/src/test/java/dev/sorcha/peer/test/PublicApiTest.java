@@ -87,14 +87,14 @@ final class PublicApiTest {
       client.TopicStatistics
       client.TopicSubscriber
       client.TransactionStatus
-      client.Transport
-      client.Transport$Batch
-      client.Transport$Group
-      client.Transport$Outcome
-      client.Transport$Query
-      client.Transport$Source
-      client.Transport$TableUpdate
-      client.Transport$Terms
+      client.NodeCalls
+      client.NodeCalls$Batch
+      client.NodeCalls$Group
+      client.NodeCalls$Outcome
+      client.NodeCalls$Query
+      client.NodeCalls$Source
+      client.NodeCalls$TableUpdate
+      client.NodeCalls$Terms
       client.ValueTable
       client.Values
       client.ValuesReceipt

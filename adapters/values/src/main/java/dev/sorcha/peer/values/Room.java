@@ -61,7 +61,7 @@ final class Room {
             : "this node's tables have filled all their room of %4$d bytes";
     return Optional.of(
         form.formatted(own, ORIGIN.share(), ORIGIN.common(), ORIGIN.max())
-            + "; 'sorcha-peer values drop' frees some");
+            + "; 'sorcha-peer values drop TOPIC' frees some");
   }
 
   /** Returns why the copies of an origin's tables cannot grow by so many bytes. */
