@@ -343,6 +343,7 @@ final class LedgerExampleIT {
     Path sqlite =
         Path.of(org.sqlite.JDBC.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Path client = Checkout.file("client/target/shaded/sorcha-peer-client.jar");
-    return String.join(File.pathSeparator, classes.toString(), client.toString(), sqlite.toString());
+    return String.join(
+        File.pathSeparator, classes.toString(), client.toString(), sqlite.toString());
   }
 }

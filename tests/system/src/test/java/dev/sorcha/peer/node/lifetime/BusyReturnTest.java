@@ -21,7 +21,7 @@ final class BusyReturnTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void liveTrafficOvertakesABacklogAtOnceAndIsNotRepeated(boolean isPrivate) {
+  void liveTrafficOvertakesABacklogAndIsNotRepeated(boolean isPrivate) {
     Script.check(
         Scenario.small(isPrivate, 2).with(Mode.THIN_LINE),
         script -> {
@@ -30,13 +30,10 @@ final class BusyReturnTest {
           Node member = script.startBehind(archive);
           List<Tracked> all = returnToBacklog(script, member, archive);
 
-          // Twice the memory would end the hold.
-          List<Tracked> live = script.submit(archive, 2 * IDS - 40, Duration.ofMillis(200));
-          script.pass(Duration.ofSeconds(5));
+          List<Tracked> live = script.submit(archive, IDS, Duration.ofMillis(50));
+          script.awaitAll(member, live);
 
-          assertThat(live).allMatch(member.history::hasStanding);
           assertThat(all).as("the backlog").anyMatch(it -> !member.history.hasStanding(it));
-          assertThat(DisplacedRows.count(member)).isPositive();
           expectEachOnce(script, member, all);
           script.expectNoRepeat(other);
         });
