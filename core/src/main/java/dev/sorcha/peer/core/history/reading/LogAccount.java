@@ -55,6 +55,9 @@ final class LogAccount {
   /** Whether this node was up to date when the latest read began. */
   private boolean wasUpToDate;
 
+  /** Whether it still trusted dates then, as in the reads that a new node begins side by side. */
+  private boolean trustedDates;
+
   /** The neighbour's own cursors, until this node has read its log far enough to adopt them. */
   private Optional<CursorOffer> offer = Optional.empty();
 
@@ -109,7 +112,7 @@ final class LogAccount {
 
   /** The most that the log may say to predate this node. */
   long maxJoinPosition() {
-    return trustsDates() ? Long.MAX_VALUE : cursors.furthestIn(peer);
+    return trustedDates ? Long.MAX_VALUE : cursors.furthestIn(peer);
   }
 
   Optional<Shortfall> shortfall() {
@@ -129,6 +132,7 @@ final class LogAccount {
 
   void onReadBegun(Instant now) {
     wasUpToDate = state.times().completeUntil().isAfter(now.minus(config.cursorExchangeInterval()));
+    trustedDates = trustsDates();
     state.hubs().onReadBegun(peer);
   }
 
