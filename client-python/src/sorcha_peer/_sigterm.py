@@ -17,6 +17,7 @@ from typing import Any, NamedTuple, NoReturn
 _FLUSH_SECONDS = 5
 # The main thread may be in native code, where it cannot run the handler again.
 _HANDLER_SECONDS = 1
+_SIGNALS = 10
 
 
 class Flush(NamedTuple):
@@ -82,8 +83,11 @@ def _flush_and_end() -> None:
                 os.write(2, f"sorcha_peer: the program got SIGTERM, and {loss}\n".encode())
     finally:
         _has_flushed = True
-        os.kill(os.getpid(), signal.SIGTERM)
-        time.sleep(_HANDLER_SECONDS)
+        # Python misses a signal that comes just before the main thread blocks, so it is sent again.
+        for attempt in range(_SIGNALS):
+            if attempt == 0 or signal.getsignal(signal.SIGTERM) is _on_sigterm:
+                os.kill(os.getpid(), signal.SIGTERM)
+            time.sleep(_HANDLER_SECONDS / _SIGNALS)
         os._exit(128 + signal.SIGTERM)
 
 
