@@ -1,4 +1,4 @@
-# A private network of five nodes, Prometheus and Grafana for trials on one machine: docs/operate/clusters.md
+# A private network of five nodes, Prometheus and Grafana for trials on one machine: docs/operate/deploy.md
 #
 #   podman-compose up -d                   or docker compose up -d
 #   https://127.0.0.1:5002/admin/peers     dashboard of the node alder

@@ -89,48 +89,48 @@
     <format.mode>check</format.mode>
 
     <version.assertj>3.27.7</version.assertj>
-    <version.awaitility>4.4.0</version.awaitility>
+    <version.awaitility>4.4.1</version.awaitility>
     <version.archunit>1.5.1</version.archunit>
     <version.accp>2.5.0</version.accp>
     <version.bouncycastle>1.87</version.bouncycastle>
-    <version.error-prone>2.53.0</version.error-prone>
+    <version.error-prone>2.54.0</version.error-prone>
     <!-- The version that applications inherit from gRPC and Gson. -->
-    <version.error-prone-annotations>2.50.0</version.error-prone-annotations>
+    <version.error-prone-annotations>2.51.0</version.error-prone-annotations>
     <version.google-java-format>2.0.0</version.google-java-format>
-    <version.grpc>1.85.1</version.grpc>
+    <version.grpc>1.86.0</version.grpc>
     <version.commons-compress>1.28.0</version.commons-compress>
-    <version.commons-io>2.20.0</version.commons-io>
-    <version.commons-lang>3.20.0</version.commons-lang>
+    <version.commons-io>2.22.0</version.commons-io>
+    <version.commons-lang>3.22.0</version.commons-lang>
     <version.commons-text>1.15.0</version.commons-text>
-    <version.fastcsv>4.4.0</version.fastcsv>
+    <version.fastcsv>4.4.1</version.fastcsv>
     <version.gson>2.15.0</version.gson>
-    <version.httpcore>5.4.4</version.httpcore>
-    <version.jackson>3.3.0</version.jackson>
+    <version.httpcore>5.5.1</version.httpcore>
+    <version.jackson>3.3.1</version.jackson>
     <version.jacoco>0.8.16</version.jacoco>
-    <version.jline>4.6.0</version.jline>
+    <version.jline>4.7.1</version.jline>
     <version.jspecify>1.0.1</version.jspecify>
     <version.javalin>7.3.0</version.javalin>
     <version.jazzer>0.30.0</version.jazzer>
-    <version.jetty>12.1.15</version.jetty>
+    <version.jetty>12.1.16</version.jetty>
     <version.junit>6.1.3</version.junit>
-    <version.logback>1.6.8</version.logback>
-    <version.micrometer>1.18.0</version.micrometer>
-    <version.netty>4.2.21.Final</version.netty>
+    <version.logback>1.6.10</version.logback>
+    <version.micrometer>1.18.1</version.micrometer>
+    <version.netty>4.2.22.Final</version.netty>
     <version.nullaway>0.14.4</version.nullaway>
-    <version.opentelemetry>1.68.0</version.opentelemetry>
+    <version.opentelemetry>1.69.1</version.opentelemetry>
     <version.opentelemetry-proto>1.11.0-alpha</version.opentelemetry-proto>
     <version.picocli>4.7.7</version.picocli>
-    <version.protobuf>4.36.2</version.protobuf>
-    <version.protoc-gen-grpc>1.85.1</version.protoc-gen-grpc>
-    <version.record-builder>52</version.record-builder>
+    <version.protobuf>4.37.1</version.protobuf>
+    <version.protoc-gen-grpc>1.86.0</version.protoc-gen-grpc>
+    <version.record-builder>53</version.record-builder>
     <version.slf4j>2.0.20</version.slf4j>
-    <version.netty-tcnative>2.0.86.Final</version.netty-tcnative>
-    <version.sqlite>3.54.1.0</version.sqlite>
+    <version.netty-tcnative>2.0.87.Final</version.netty-tcnative>
+    <version.sqlite>3.55.0.0</version.sqlite>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- BoringSSL: a handshake of both ends costs a fifth of the JDK's (docs/adr/0019). -->
+      <!-- BoringSSL: a handshake of both ends costs a fifth of the JDK's (design/adr/0019). -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-tcnative-classes</artifactId>
@@ -154,7 +154,7 @@
         <version>${version.netty-tcnative}</version>
         <classifier>osx-aarch_64</classifier>
       </dependency>
-      <!-- Linux's own sockets, on which TCP can be told to try again every second (docs/adr/0019). -->
+      <!-- Linux's own sockets, on which TCP can be told to try again every second (design/adr/0019). -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-transport-native-epoll</artifactId>
@@ -404,7 +404,7 @@
         <artifactId>jline-terminal-ffm</artifactId>
         <version>${version.jline}</version>
       </dependency>
-      <!-- The HTTP listeners on loopback (docs/adr/0006). -->
+      <!-- The HTTP listeners on loopback (design/adr/0006). -->
       <dependency>
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
@@ -427,7 +427,7 @@
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${version.micrometer}</version>
       </dependency>
-      <!-- Traces by OTLP, with OpenTelemetry's standard settings (docs/adr/0033). -->
+      <!-- Traces by OTLP, with OpenTelemetry's standard settings (design/adr/0033). -->
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-bom</artifactId>
@@ -517,13 +517,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.2.0</version>
+          <version>3.3.0</version>
         </plugin>
         <!-- Floors and bans, so that an upgrade cannot bring back a known hole. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.0</version>
         </plugin>
         <!-- Copies application resources. -->
         <plugin>
@@ -541,13 +541,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
         </plugin>
         <!-- Runs *IT, with real sockets, in verify. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
         </plugin>
         <!-- Tells which lines the tests reach. -->
         <plugin>
@@ -593,24 +593,24 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
-        <!-- Generates Java from the protos; needs no protoc on the machine. Later versions require Maven 3.9. -->
+        <!-- Generates Java from the protos; needs no protoc on the machine. -->
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${version.protobuf}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${version.protobuf}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${version.protoc-gen-grpc}</version>
                 <!-- Without it the stubs want javax.annotation, a dependency for one annotation. -->
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
             <!-- Generated code gets a compiler run of its own. -->
             <registerAsCompilationRoot>false</registerAsCompilationRoot>
           </configuration>
@@ -624,18 +624,18 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <!-- The two below make what Maven Central asks for, in the profile "release". -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -689,8 +689,8 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>3.8</version>
-                  <message>Maven 3.8 or later is needed.</message>
+                  <version>3.10</version>
+                  <message>Maven 3.10 or later is needed.</message>
                 </requireMavenVersion>
                 <!-- No library may get an older version than it asks for. -->
                 <requireUpperBoundDeps/>

@@ -22,6 +22,7 @@ public final class Format {
   private static final List<String> SOURCES =
       List.of(
           "build",
+          "bench/interfaces",
           "package/image",
           "core/src",
           "client/src",

@@ -58,13 +58,13 @@ is_in_apt() {
   ! compgen -G '/var/lib/apt/lists/*_Packages*' >/dev/null && [[ $(</etc/debian_version) != 1[12].* ]]
 }
 
-# Whether a Maven 3.8 or later is on the path. The name of its core library has the version, except on Debian.
+# Whether a Maven 3.10 or later is on the path. The name of its core library has the version, except on Debian.
 has_maven() {
   local mvn
   mvn=$(command -v mvn) || return 1
   mvn=$(readlink -f "$mvn" 2>/dev/null) || return 0
-  ! compgen -G "${mvn%/bin/mvn}/lib/maven-core-3.[0-7].*.jar" >/dev/null &&
-    ! { [ "$mvn" = /usr/share/maven/bin/mvn ] && compgen -G '/usr/share/maven-repo/org/apache/maven/maven-core/3.[0-7].*' >/dev/null; }
+  ! compgen -G "${mvn%/bin/mvn}/lib/maven-core-3.[0-9].*.jar" >/dev/null &&
+    ! { [ "$mvn" = /usr/share/maven/bin/mvn ] && compgen -G '/usr/share/maven-repo/org/apache/maven/maven-core/3.[0-9].*' >/dev/null; }
 }
 
 # Prints the command that installs "jdk" or "maven" on this system.
@@ -88,8 +88,8 @@ install_command() {
     esac
     # Homebrew on Linux installs it where we do not look.
     [ "$manager" != brew ] || [ "$(uname -s)" = Darwin ] || manager=none
-  elif command -v mvn >/dev/null; then
-    # The system's own Maven is too old, as on Ubuntu 22.04.
+  elif [ "$manager" != brew ]; then
+    # Debian's Maven is too old, and that of another distribution may be.
     manager=none
   fi
   case $manager:$1 in
@@ -117,8 +117,8 @@ report_missing() {
   local tool
   case $* in
     jdk) echo "JDK $jdk_needed is missing on this machine. To install it:" ;;
-    maven) echo "Maven (3.8 or later) is missing on this machine. To install it:" ;;
-    *) echo "JDK $jdk_needed and Maven (3.8 or later) are missing on this machine. To install them:" ;;
+    maven) echo "Maven (3.10 or later) is missing on this machine. To install it:" ;;
+    *) echo "JDK $jdk_needed and Maven (3.10 or later) are missing on this machine. To install them:" ;;
   esac
   for tool in "$@"; do
     echo "  $(install_command "$tool")"

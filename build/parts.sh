@@ -91,6 +91,11 @@ check_sources() {
   return "$status"
 }
 
+# Fails on a broken link. The program writes the page of commands, so it must be built, and build/lint must have run.
+build_site() {
+  SORCHA_PEER_BUILD=never logged site npm run --prefix build/site --silent build
+}
+
 part_lint() {
   local status=0 checks
   # The compiler's inputs look unchanged to Maven after a build without checks, so it is made to forget them.
@@ -99,6 +104,7 @@ part_lint() {
   checks=$!
   { build_modules -Pchecks,browser && run_tests lint "$(classes_with_tag lint | paste -sd'|' -)" "$class_minutes"; } || status=$?
   wait "$checks" || status=$?
+  [ "$status" != 0 ] || build_site || status=$?
   return "$status"
 }
 
@@ -173,7 +179,8 @@ part_long() {
 #   run_long_class CLASS [SEED]
 run_long_class() {
   local seed=${2:-$((RANDOM * 30000 + RANDOM))}
-  local options=("-Dseed=$seed")
+  # A benchmark's clients run in the test's JVM, and need the optimising compiler as in production.
+  local options=("-Dseed=$seed" -XX:TieredStopAtLevel=4)
   need_system_tools
   [ "$1" != RabbitMqBridgeIT ] || need_rabbitmq
   echo "verify: to repeat this run: ./verify --part $1 --seed $seed"

@@ -5,7 +5,7 @@
 tools=$PWD/target/tools
 
 # These come from conda-forge, each into its own folder, which needs no root. The others are Debian 12's packages.
-nodejs=nodejs-24.16.0 rabbitmq=rabbitmq-server-4.2.5
+nodejs=nodejs-26.10.0 rabbitmq=rabbitmq-server-4.2.5
 # shellcheck disable=SC2034 # run_linter finds them by name
 ruff=ruff-0.16.9 actionlint=actionlint-1.7.12 shellcheck=shellcheck-0.11.0 mypy=mypy-2.3.0
 # mypy reads the types of the libraries that our Python code imports.
@@ -40,9 +40,9 @@ require_installers() {
   done
 }
 
-# Whether npm and Node.js 24 or later are there. Debian 12 has version 18.
+# Whether npm and Node.js 26 or later are there. Debian 12 has version 18.
 has_node() {
-  command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) >= 24 ? 0 : 1)' 2>/dev/null
+  command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null
 }
 
 need_node() {
@@ -99,7 +99,7 @@ need_postgresql() {
 need_python_libraries() {
   local pair
   for pair in aiohttp:python3-aiohttp pytest:python3-pytest flit_core:flit pip:python3-pip \
-    gevent:python3-gevent gunicorn:python3-gunicorn; do
+    gevent:python3-gevent gunicorn:python3-gunicorn cryptography:python3-cryptography; do
     /usr/bin/python3 -c "import ${pair%:*}" 2>/dev/null || fetch install_package "Python's ${pair%:*}" "${pair#*:}"
   done
 }

@@ -9,15 +9,10 @@
     <version>0.6.0</version>
   </parent>
 
-  <!-- For applications of their own process. It has no dependency, and runs wherever they do. -->
+  <!-- For applications of their own process. It adds no dependency to theirs. -->
   <artifactId>sorcha-peer-client</artifactId>
   <name>Sorcha Peer: client</name>
   <description>Client of a running Sorcha Peer node, without dependencies.</description>
-
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-  </properties>
 
   <dependencies>
     <!-- Optional, so that applications do not inherit it: the installed jar has a renamed copy. -->

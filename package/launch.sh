@@ -198,7 +198,7 @@ launch() {
       [ "$1" != bench ] || measured=yes
       ;;
     simulate) kind=simulate pages=yes ;;
-    backup | restore | check | export | import) hashes=yes ;;
+    backup | restore | check | rescue | export | import) hashes=yes ;;
     publish | subscribe | subscribers | topics) payloads=yes ;;
   esac
   [ "$kind" != command ] || drop_node_options

@@ -18,7 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <version.kafka>4.4.0</version.kafka>
-    <version.jnats>2.26.4</version.jnats>
+    <version.jnats>2.27.0</version.jnats>
     <version.hivemq>1.4.2</version.hivemq>
     <version.cloudevents>5.1.0</version.cloudevents>
   </properties>

@@ -19,6 +19,8 @@ jobs:
         with: { fetch-depth: 0 }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25", cache: maven }
+      - uses: stCarolas/setup-maven@v5
+        with: { maven-version: 3.10.3 }
       - run: ./verify
 
   # The system tier needs root on Debian 12, network namespaces, loop devices and the released commit.
@@ -28,11 +30,13 @@ jobs:
     timeout-minutes: 90
     container: { image: "debian:12", options: --privileged --init }
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "25" }
+      - uses: stCarolas/setup-maven@v5
+        with: { maven-version: 3.10.3 }
       - uses: mamba-org/setup-micromamba@v3
         with: { micromamba-version: 2.9.0-0, init-shell: none }
       - run: git config --global --add safe.directory "$PWD" && .ci/run

@@ -41,6 +41,8 @@ export interface Access {
   readonly agent: HttpAgent;
   /** Connections for requests that wait for custody, so that they cannot hold up the others. */
   readonly waitingAgent: HttpAgent;
+  /** Connections for validators, because submissions wait for them. */
+  readonly validatorAgent: HttpAgent;
 }
 
 interface Found {
@@ -132,7 +134,12 @@ function open(found: Found): Omit<Access, "token"> {
         ? new OneCertificateAgent(found.only, options)
         : new HttpsAgent(found.ca ? { ...options, ca: strictPem(found.ca) } : options);
   };
-  return { base, agent: agent(MAX_CONNECTIONS), waitingAgent: agent(MAX_WAITING_CONNECTIONS) };
+  return {
+    base,
+    agent: agent(MAX_CONNECTIONS),
+    waitingAgent: agent(MAX_WAITING_CONNECTIONS),
+    validatorAgent: agent(MAX_CONNECTIONS),
+  };
 }
 
 /** Accepts one certificate, whatever its names and issuer: the node itself has put the file there. */

@@ -6,6 +6,8 @@ import { type Gap, gapOf } from "./gap.js";
 import { retryAfterMillis } from "./retry-after.js";
 import { abortable, type CallOptions, onAbort, sleep } from "./signals.js";
 
+export const VALIDATION_PATH = "/validation";
+
 /** The node answers within 30 seconds. */
 const ANSWER_MILLIS = 60_000;
 
@@ -51,8 +53,13 @@ export class Api {
     readonly onRetry: (reason: PeerError) => void,
   ) {}
 
-  async get(path: string, signal?: AbortSignal): Promise<Buffer> {
-    return body(await this.open("GET", path, { signal }), signal);
+  get(path: string, signal?: AbortSignal): Promise<Buffer> {
+    return this.bytes("GET", path, { signal });
+  }
+
+  /** Makes one attempt, and returns the body of the response. */
+  async bytes(method: string, path: string, options: RequestOptions): Promise<Buffer> {
+    return body(await this.open(method, path, options), options.signal);
   }
 
   /** Returns a page of deliveries, the gap before its first one, and a cursor if the node has passed envelopes behind it. */
@@ -89,12 +96,7 @@ export class Api {
 
   /** Makes one attempt, and returns the document of the response. */
   async json(method: string, path: string, options: RequestOptions): Promise<unknown> {
-    const text = (await body(await this.open(method, path, options), options.signal)).toString();
-    try {
-      return JSON.parse(text);
-    } catch {
-      throw new PeerError("HTTP_502", 502, "HTTP_502: the response is not JSON");
-    }
+    return documentOf(await this.open(method, path, options), options.signal);
   }
 
   /** Makes one attempt, and yields each complete line of the response as it arrives. */
@@ -187,7 +189,7 @@ export class Api {
 }
 
 function send(
-  { base, token, agent, waitingAgent }: Access,
+  { base, token, agent, waitingAgent, validatorAgent }: Access,
   method: string,
   path: string,
   { sent, signal, traceparent, headers, waits, silenceMillis = ANSWER_MILLIS }: RequestOptions,
@@ -196,7 +198,7 @@ function send(
     const url = new URL("api/v1" + path, base);
     const request = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, {
       method,
-      agent: waits ? waitingAgent : agent,
+      agent: path.startsWith(VALIDATION_PATH) ? validatorAgent : waits ? waitingAgent : agent,
       headers: { ...headers, Authorization: `Bearer ${token}`, ...(traceparent !== undefined && { traceparent }) },
       timeout: silenceMillis,
     });
@@ -206,6 +208,16 @@ function send(
     request.on("close", onAbort(signal, () => request.destroy()));
     request.end(sent);
   });
+}
+
+/** Reads the rest of a response as JSON. */
+export async function documentOf(answer: IncomingMessage, signal: AbortSignal | undefined): Promise<unknown> {
+  const text = (await body(answer, signal)).toString();
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new PeerError("HTTP_502", 502, "HTTP_502: the response is not JSON");
+  }
 }
 
 async function body(answer: IncomingMessage, signal: AbortSignal | undefined): Promise<Buffer> {

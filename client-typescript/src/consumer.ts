@@ -1,7 +1,8 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { inspect } from "node:util";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { Acknowledgements } from "./acknowledgements.js";
 import type { Delivery } from "./deliveries.js";
+import { messageOf, reasonOf } from "./errors.js";
 import type { FailurePolicy } from "./failure-policy.js";
 import type { Feed, Row } from "./feed.js";
 import { type Gap, isSameGap } from "./gap.js";
@@ -12,11 +13,11 @@ import type { ReadOptions, Subscription } from "./subscription.js";
 /** How long a closing consumer tries to send its last acknowledgements. */
 const CLOSE_TIMEOUT_MILLIS = 10_000;
 
-/** The node accepts no longer reason for a rejection. */
-const MAX_REASON_LENGTH = 200;
-
 /** A shared subscriber has no more unacknowledged transactions than this. */
 const MAX_FAILURES = 4_096;
+
+/** After this time, handlers that never wait give the event loop a turn, in which acknowledgements can leave. */
+const MAX_BUSY_MILLIS = 10;
 
 /** Handles one delivery, and may return a promise. `signal` aborts when the consumer is closing. */
 export type Handler = (delivery: Delivery, context: { readonly signal: AbortSignal }) => unknown;
@@ -75,7 +76,8 @@ export class Consumer {
   #reconnects = 0;
   #allSaved = true;
   #closed = false;
-  #isReporting = false;
+  /** The sequences whose failure is being reported. */
+  readonly #reporting = new Set<number>();
   /** The rejections since the last success. */
   #rejections = 0;
   /** Whether a caller has been given the error that ended the consumer. */
@@ -88,7 +90,8 @@ export class Consumer {
     this.#policy = policy;
     this.#handler = handler;
     this.#options = options;
-    this.#acknowledgements = new Acknowledgements(subscription);
+    // A worker gets no further deliveries while its few are unacknowledged.
+    this.#acknowledgements = new Acknowledgements(subscription, !subscription.shared);
     this.#connected = new Promise((resolve) => {
       this.#onConnected = resolve;
     });
@@ -149,6 +152,7 @@ export class Consumer {
             break;
           }
           feed?.close();
+          this.#acknowledgements.hurry();
           if (feed?.end?.code === "SUBSCRIBER_MOVED") {
             this.#failures.clear();
           }
@@ -164,6 +168,7 @@ export class Consumer {
     }
     const timeout = Math.min(CLOSE_TIMEOUT_MILLIS, this.#subscription.api.patienceMillis);
     const timer = setTimeout(() => this.#disconnect.abort(), timeout);
+    this.#acknowledgements.hurry();
     await Promise.all(this.#unsaved.values());
     clearTimeout(timer);
     this.#disconnect.abort();
@@ -197,16 +202,21 @@ export class Consumer {
 
   async #consume(feed: Feed): Promise<never> {
     const { signal } = this.#stop;
-    while (true) {
+    for (let busySince = performance.now(); ; ) {
+      if (performance.now() - busySince > MAX_BUSY_MILLIS) {
+        await nextTurn();
+        busySince = performance.now();
+      }
       signal.throwIfAborted();
       this.#requireCurrent(feed);
       const next = this.#next(feed);
       if (typeof next === "number") {
         const gap = feed.takeGap();
         await (gap ? this.#handleGap(gap) : feed.changed(signal, next));
+        busySince = performance.now();
         continue;
       }
-      const delivery = next.content ?? (await feed.load(next, signal));
+      const delivery = feed.loaded(next) ?? (await feed.load(next, signal));
       if (this.#subscription.shared && !(await this.#subscription.extend(next, signal)) && feed.latest(next) === next) {
         feed.remove(next);
         continue;
@@ -214,7 +224,7 @@ export class Consumer {
       signal.throwIfAborted();
       this.#requireCurrent(feed);
       this.#reconnects = 0;
-      const isDone = await this.#handle(delivery);
+      const isDone = await this.#caller.run(delivery, () => this.#handle(delivery));
       if (feed.end?.code === "SUBSCRIBER_MOVED") {
         // An acknowledgement could undo the operator's move.
         throw feed.end;
@@ -223,8 +233,14 @@ export class Consumer {
         feed.remove(next);
         this.#failures.delete(next.hash);
         this.#acknowledge(next.sequence, (next.content?.message ?? next).rewoundAt ?? 0);
+        if (next.retry) {
+          // The node sends the next retry only after this acknowledgement.
+          this.#acknowledgements.hurry();
+        }
         continue;
       }
+      // Operators should see the cursor directly before the failing delivery.
+      this.#acknowledgements.hurry();
       this.#report(feed, next);
       if (this.#subscription.shared) {
         await this.#release(feed, feed.latest(next));
@@ -235,12 +251,12 @@ export class Consumer {
   /** Tells operators about a failure. The response also reveals a skip of which this consumer has not heard. */
   #report(feed: Feed, row: Row): void {
     const failure = this.#failures.get(row.hash);
-    if (!failure || this.#isReporting || this.#stop.signal.aborted) {
+    if (!failure || this.#reporting.has(row.sequence) || this.#stop.signal.aborted) {
       return;
     }
-    this.#isReporting = true;
+    this.#reporting.add(row.sequence);
     void this.#subscription.reportFailure(row.sequence, failure.reason, this.#stop.signal).then((isPending) => {
-      this.#isReporting = false;
+      this.#reporting.delete(row.sequence);
       if (isPending) {
         return;
       }
@@ -270,7 +286,7 @@ export class Consumer {
 
   /** The node sends the rows of an ended stream again, perhaps to another worker. Only those before a gap stay ours. */
   #requireCurrent(feed: Feed): void {
-    if (feed.end && (this.#subscription.shared || !feed.end.gap || feed.rows().next().done)) {
+    if (feed.end && (this.#subscription.shared || !feed.end.gap || !feed.first())) {
       throw feed.end;
     }
   }
@@ -279,8 +295,9 @@ export class Consumer {
   #next(feed: Feed): Row | number {
     const { shared } = this.#subscription;
     const now = performance.now();
+    const first = feed.first();
     let wait = Infinity;
-    for (const row of feed.rows()) {
+    for (const row of shared || !first ? feed.rows() : [first]) {
       if (shared && (this.#subscription.hasExpired(row) || this.#unsaved.has(row.sequence))) {
         // The node has taken it back, or has repeated it just before our acknowledgement arrived.
         feed.remove(row);
@@ -291,9 +308,6 @@ export class Consumer {
         return row;
       }
       wait = Math.min(wait, retryAt - now);
-      if (!shared) {
-        break;
-      }
     }
     return wait;
   }
@@ -304,25 +318,26 @@ export class Consumer {
     const attempt = (this.#failures.get(delivery.hash)?.attempts ?? 0) + 1;
     this.#current = delivery;
     try {
-      return await this.#caller.run(delivery, async () => {
-        if (delivery.gap && attempt === 1 && !isSameGap(delivery.gap, this.#reportedGap)) {
-          await this.#reportGap(delivery.gap);
+      if (delivery.gap && attempt === 1 && !isSameGap(delivery.gap, this.#reportedGap)) {
+        await this.#reportGap(delivery.gap);
+      }
+      try {
+        const result = this.#handler(delivery, { signal });
+        if (result !== undefined) {
+          await result;
         }
-        try {
-          await this.#handler(delivery, { signal });
-          this.#rejections = 0;
+        this.#rejections = 0;
+        return true;
+      } catch (error) {
+        // A handler that gives up because the consumer is closing has not failed.
+        signal.throwIfAborted();
+        if (error instanceof Expired) {
+          await this.#subscription.reportExpired(delivery, signal);
+          this.#warn(`skipped ${nameOf(delivery)} as expired`);
           return true;
-        } catch (error) {
-          // A handler that gives up because the consumer is closing has not failed.
-          signal.throwIfAborted();
-          if (error instanceof Expired) {
-            await this.#subscription.reportExpired(delivery, signal);
-            this.#warn(`skipped ${nameOf(delivery)} as expired`);
-            return true;
-          }
-          return await this.#followPolicy(error, delivery, attempt);
         }
-      });
+        return await this.#followPolicy(error, delivery, attempt);
+      }
     } catch (failure) {
       if (!signal.aborted) {
         this.#fail(failure);
@@ -421,17 +436,4 @@ export class Consumer {
 
 function nameOf(delivery: Delivery): string {
   return "message" in delivery ? shortId(delivery.hash) : delivery.hash;
-}
-
-function reasonOf(error: unknown): string {
-  return messageOf(error)
-    .slice(0, MAX_REASON_LENGTH)
-    .replace(/[\uD800-\uDBFF]$/, "");
-}
-
-function messageOf(error: unknown): string {
-  if (error instanceof Error) {
-    return String(error.message || error.name);
-  }
-  return typeof error === "string" ? error : inspect(error);
 }

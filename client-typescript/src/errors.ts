@@ -1,4 +1,8 @@
+import { inspect } from "node:util";
 import { type Gap, gapOf } from "./gap.js";
+
+/** The node accepts no longer reason for a rejection. */
+const MAX_REASON_LENGTH = 200;
 
 /** A refusal, as problem JSON. */
 interface Problem {
@@ -58,6 +62,9 @@ export class PeerError extends Error {
     const known = typeof said.status === "number" ? said.status : status;
     const code = typeof said.code === "string" ? said.code : `HTTP_${known}`;
     const detail = typeof said.detail === "string" ? said.detail : `the answer has status ${known}`;
+    if (code === "INVALID") {
+      return new InvalidTransaction(detail);
+    }
     const refusal = new PeerError(code, known, `${code}: ${detail}`, retryAfterMillis);
     const gap = gapOf(said.gap);
     if (gap) {
@@ -70,6 +77,27 @@ export class PeerError extends Error {
     const reason = cause instanceof Error ? cause.message : String(cause);
     return new PeerError("UNREACHABLE", 0, `${what}: ${reason}`, undefined, { cause });
   }
+}
+
+/** The node's validator has rejected a submitted transaction. */
+export class InvalidTransaction extends PeerError {
+  /** @param reason the validator's reason */
+  constructor(readonly reason: string) {
+    super("INVALID", 422, `INVALID: ${reason}`);
+  }
+}
+
+export function reasonOf(error: unknown): string {
+  return messageOf(error)
+    .slice(0, MAX_REASON_LENGTH)
+    .replace(/[\uD800-\uDBFF]$/, "");
+}
+
+export function messageOf(error: unknown): string {
+  if (error instanceof Error) {
+    return String(error.message || error.name);
+  }
+  return typeof error === "string" ? error : inspect(error);
 }
 
 /** Returns the error for the messages that were held back because of this failure. */

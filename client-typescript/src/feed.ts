@@ -4,7 +4,7 @@ import { type Delivery, parsePage } from "./deliveries.js";
 import { PeerError } from "./errors.js";
 import { EventParser, type ServerEvent } from "./event-stream.js";
 import { type Gap, type GapListener, gapOf } from "./gap.js";
-import { type MessageDelivery, MessageParser, type Selection } from "./messages.js";
+import { type MessageDelivery, parseBlock, parseMessage, parseNotice, type Selection } from "./messages.js";
 import { abortable } from "./signals.js";
 
 /** The node sends a line every ten seconds. */
@@ -13,8 +13,12 @@ const SILENCE_TIMEOUT_MILLIS = 30_000;
 /** The node returns no more in one batch. */
 const MAX_PAGE_ROWS = 1_024;
 
-/** Reading pauses above this number. Only a large window, or a stream without acknowledgements, can reach it. */
-const MAX_ROWS = 4_096;
+/** The node's limits for a subscriber's unacknowledged deliveries. */
+export const MIN_WINDOW = 256;
+export const MAX_WINDOW = 16_384;
+
+/** Reading pauses above this number. A whole window fits, so that an event which ends the stream is seen at once. */
+const MAX_ROWS = MAX_WINDOW;
 
 /** Reading also pauses while the queued messages have more bytes than this. */
 const MAX_BYTES = 16 << 20;
@@ -34,9 +38,12 @@ export class Feed {
   readonly #api: Api;
   readonly #response: IncomingMessage;
   readonly #rows = new Map<number, Row>();
+  /** Stands behind the oldest row. A new iterator would have to pass the places of all removed rows. */
+  readonly #sequences = this.#rows.keys();
+  #oldest: number | undefined;
+  #highest = 0;
   readonly #ofMessages: boolean;
   readonly #withEnvelopes: boolean;
-  readonly #messages = new MessageParser();
   #queuedBytes = 0;
   #progress = 0;
   #page = new Map<number, Delivery>();
@@ -57,7 +64,7 @@ export class Feed {
     onRetry: (sequence: number) => void = () => {},
   ): Promise<Feed> {
     const path = selection
-      ? `/messages/stream?topics=${selection.topics}&strangers=${selection.strangers}&raw=true&compact=true&gaps=true&${query}`
+      ? `/messages/stream?topics=${selection.topics}&strangers=${selection.strangers}&raw=true&blocks=true&gaps=true&${query}`
       : `/transactions/stream?gaps=true&${query}`;
     const options = { signal, silenceMillis: SILENCE_TIMEOUT_MILLIS };
     return new Feed(api, await api.openDeliveries(path, options), selection !== undefined, query.has("envelopes"), onRetry);
@@ -99,34 +106,27 @@ export class Feed {
     if (this.#end) {
       return;
     }
-    if ((type === "message" || type === "next") && this.#ofMessages) {
-      const content = type === "next" ? this.#messages.parseNext(data, payload) : this.#messages.parse(data, payload);
-      const { sequence, hash, retry } = content;
-      if (content.gap) {
-        this.#pendingGap = undefined;
+    if ((type === "message" || type === "block") && this.#ofMessages) {
+      const announcedAt = performance.now();
+      for (const content of type === "block" ? parseBlock(data, payload) : [parseMessage(data, payload)]) {
+        const { sequence, hash, retry } = content;
+        if (content.gap) {
+          this.#pendingGap = undefined;
+        }
+        this.#put({ sequence, hash, announcedAt, content, ...(retry && { retry }) });
       }
-      this.#put({ sequence, hash, announcedAt: performance.now(), content, ...(retry && { retry }) });
     } else if (type === "transaction" && !this.#ofMessages) {
-      const { sequence, hash, from, receivedAt, deliveries, gap, retry, rewoundAt } = JSON.parse(data) as Row;
+      const announced = JSON.parse(data) as Row;
+      const { sequence, hash, gap } = announced;
       if (!Number.isSafeInteger(sequence)) {
         throw new Error("an event has no sequence number");
       }
       if (gap) {
         this.#pendingGap = undefined;
       }
-      this.#put({
-        sequence,
-        hash,
-        announcedAt: performance.now(),
-        ...(from !== undefined && { from }),
-        ...(receivedAt !== undefined && { receivedAt }),
-        ...(deliveries !== undefined && { deliveries }),
-        ...(gap && { gap }),
-        ...(rewoundAt !== undefined && { rewoundAt }),
-        ...(retry && { retry }),
-      });
+      this.#put(withDetails({ sequence, hash, announcedAt: performance.now() }, announced));
     } else if (type === "withheld" && this.#ofMessages) {
-      const content = this.#messages.parseNotice(data);
+      const content = parseNotice(data);
       this.#put({ sequence: content.sequence, hash: content.hash, announcedAt: performance.now(), content });
     } else if (type === "progress") {
       this.#progress = Number(data);
@@ -137,6 +137,7 @@ export class Feed {
     } else if (type === "taken" || type === "moved" || type === "removed") {
       this.#end = PeerError.parse(500, data);
       this.#rows.clear();
+      this.#oldest = undefined;
       this.#queuedBytes = 0;
     }
   }
@@ -147,6 +148,7 @@ export class Feed {
     }
     this.#queuedBytes += sizeOf(row) - sizeOf(this.#rows.get(row.sequence));
     this.#rows.set(row.sequence, row);
+    this.#highest = Math.max(this.#highest, row.sequence);
   }
 
   /** Why the stream has ended, if it has. */
@@ -166,6 +168,15 @@ export class Feed {
     return gap;
   }
 
+  /** Returns the row that has been queued for the longest time. */
+  first(): Row | undefined {
+    if (this.#rows.size === 0) {
+      return undefined;
+    }
+    this.#oldest ??= this.#sequences.next().value as number;
+    return this.#rows.get(this.#oldest);
+  }
+
   /** Returns the queued rows in the order of their arrival. */
   rows(): IterableIterator<Row> {
     return this.#rows.values();
@@ -183,6 +194,9 @@ export class Feed {
   remove(row: Row): void {
     this.#queuedBytes -= sizeOf(this.#rows.get(row.sequence));
     this.#rows.delete(row.sequence);
+    if (row.sequence === this.#oldest) {
+      this.#oldest = undefined;
+    }
     if (this.#response.isPaused() && this.#rows.size < MAX_ROWS / 2 && this.#queuedBytes < MAX_BYTES / 2) {
       this.#response.socket?.setTimeout(SILENCE_TIMEOUT_MILLIS);
       this.#response.resume();
@@ -198,9 +212,8 @@ export class Feed {
 
   /** Waits until something arrives, the stream ends, or the time is over. */
   async changed(signal: AbortSignal | undefined, millis = Infinity): Promise<void> {
-    const change = new Promise<void>((resolve) => {
-      this.#wake = resolve;
-    });
+    const { promise: change, resolve } = Promise.withResolvers<void>();
+    this.#wake = resolve;
     const timer = Number.isFinite(millis) ? setTimeout(this.#wake, millis) : undefined;
     try {
       await abortable(change, signal);
@@ -217,10 +230,10 @@ export class Feed {
   async take(signal: AbortSignal | undefined, onGap: GapListener): Promise<Delivery> {
     while (true) {
       signal?.throwIfAborted();
-      const [row] = this.rows();
+      const row = this.first();
       const gap = row ? undefined : this.takeGap();
       if (row) {
-        const delivery = await this.load(row, signal);
+        const delivery = this.loaded(row) ?? (await this.load(row, signal));
         if (this.has(row) && !signal?.aborted) {
           this.remove(row);
           return delivery;
@@ -235,23 +248,28 @@ export class Feed {
     }
   }
 
-  /** Returns a row with its bytes. One request also loads those of the following rows. */
-  async load(row: Row, signal: AbortSignal | undefined): Promise<Delivery> {
+  /** Returns a row with its bytes, if they are here. */
+  loaded(row: Row): Delivery | undefined {
     if (row.content) {
       return row.content;
     }
-    if (!row.retry && !this.#page.has(row.sequence)) {
-      const page = await this.#loadPage(row.sequence, signal);
+    const found = this.#page.get(row.sequence);
+    return found && withDetails({ sequence: found.sequence, hash: found.hash, bytes: found.bytes }, row);
+  }
+
+  /** Fetches the bytes of a row that is not loaded. One request also loads those of the following rows. */
+  async load(row: Row, signal: AbortSignal | undefined): Promise<Delivery> {
+    const { sequence, hash } = row;
+    if (!row.retry) {
+      const page = await this.#loadPage(sequence, signal);
       this.#page = new Map(page.map((each) => [each.sequence, each]));
     }
-    const { announcedAt: _, ...announced } = row;
     // After a suspension the log may lack the row, but a linked peer may still have its bytes.
-    const loaded = this.#page.get(row.sequence) ?? { bytes: await this.#api.find(row.hash, signal) };
-    return { ...announced, ...loaded };
+    return this.loaded(row) ?? withDetails({ sequence, hash, bytes: await this.#api.find(hash, signal) }, row);
   }
 
   async #loadPage(first: number, signal: AbortSignal | undefined): Promise<Delivery[]> {
-    const limit = Math.min(MAX_PAGE_ROWS, Math.max(first, ...this.#rows.keys()) - first + 1);
+    const limit = Math.min(MAX_PAGE_ROWS, this.#highest - first + 1);
     const path = `/transactions/batch?after=${first - 1}&limit=${limit}${this.#withEnvelopes ? "&envelopes=true" : ""}`;
     try {
       return parsePage(await this.#api.retried(() => this.#api.get(path, signal), { signal }));
@@ -272,6 +290,20 @@ export class Feed {
     this.#response.destroy();
     this.#wake();
   }
+}
+
+type Details = Omit<Delivery, "sequence" | "hash" | "bytes">;
+
+/** Copies the optional members of a transaction's event. Spreading them would cost more than parsing the event. */
+function withDetails<T extends object>(target: T, { from, receivedAt, deliveries, gap, rewoundAt, retry }: Details): T & Details {
+  const details: { -readonly [Name in keyof Details]: Details[Name] } = target;
+  if (from !== undefined) details.from = from;
+  if (receivedAt !== undefined) details.receivedAt = receivedAt;
+  if (deliveries !== undefined) details.deliveries = deliveries;
+  if (gap) details.gap = gap;
+  if (rewoundAt !== undefined) details.rewoundAt = rewoundAt;
+  if (retry) details.retry = retry;
+  return target;
 }
 
 function sizeOf(row: Row | undefined): number {

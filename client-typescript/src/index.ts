@@ -16,11 +16,12 @@ import type {
   TransactionStatus,
 } from "./reports.js";
 import type { CallOptions } from "./signals.js";
-import { Submissions, type Receipt, type SubmitOptions } from "./submissions.js";
+import { Submissions, type SubmitOptions } from "./submissions.js";
+import type { Receipt } from "./submit-routes.js";
 import { Subscriber } from "./subscriber.js";
 import { Subscription } from "./subscription.js";
 import { Topic, type TopicOptions } from "./topic.js";
-import { whileOpen } from "./unsent.js";
+import { Validation, type Validator } from "./validator.js";
 import { Values, type ValuesOptions } from "./values.js";
 import { Wait, waitQuery } from "./wait.js";
 
@@ -29,7 +30,7 @@ export type { Payload } from "./bytes.js";
 export type { ConsumeOptions, Consumer, Handler } from "./consumer.js";
 export type { CursorOptions, MessageCursorOptions } from "./cursor.js";
 export { type Delivery, isEnvelope } from "./deliveries.js";
-export { PeerError } from "./errors.js";
+export { InvalidTransaction, PeerError } from "./errors.js";
 export { FailurePolicy } from "./failure-policy.js";
 export type { Gap } from "./gap.js";
 export type { Message, Missing, Origin } from "./messages.js";
@@ -48,12 +49,14 @@ export type {
   Verdict,
 } from "./reports.js";
 export type { CallOptions } from "./signals.js";
-export type { Receipt, SubmitOptions } from "./submissions.js";
+export type { SubmitOptions } from "./submissions.js";
+export type { Receipt } from "./submit-routes.js";
 export type { Subscriber } from "./subscriber.js";
 export type { ReadOptions, SharedOptions, StartOptions } from "./subscription.js";
 export type { ValueTable, ValueEntry, ValuesReceipt, TableState, Value } from "./tables.js";
 export type { Topic, TopicOptions } from "./topic.js";
 export type { MessageConsumeOptions, MessageHandler, TopicSubscriber } from "./topic-subscriber.js";
+export { type Candidate, Invalid, TryLater, type Validator } from "./validator.js";
 export type { Entries, ReplaceOptions, UpdateOptions, Values, ValuesOptions } from "./values.js";
 export { Wait } from "./wait.js";
 
@@ -106,9 +109,13 @@ export class PeerClient {
     return new Values(this.#api, topic, options);
   }
 
-  /** Flushes every topic, as `Topic.flush` does. Call it before the process exits if messages may still linger. */
-  flush(): Promise<void> {
-    return this.#publications.flush();
+  /**
+   * Flushes every topic, as `Topic.flush` does, and waits for the open submissions, whose failures it leaves to their
+   * callers. Call it before the process exits.
+   */
+  async flush(): Promise<void> {
+    const submitted = this.#submissions.flush();
+    await this.#publications.flush().finally(() => submitted);
   }
 
   /**
@@ -131,19 +138,19 @@ export class PeerClient {
 
   /**
    * Submits a transaction, and returns when the node has it on disk. The same bytes are always safe to submit again.
-   * Concurrent calls share requests, unless they have `wait` or `traceparent`.
+   * Concurrent calls keep their order, and share requests unless they have different values of `traceparent`.
    *
    * @param transaction bytes, or text that is sent as UTF-8
    */
   async submit(transaction: Payload, options: Wait | SubmitOptions = {}): Promise<Receipt> {
     const bytes = copyOf("transaction", transaction);
-    return whileOpen(this.#submissions.submit(bytes, options instanceof Wait ? { wait: options } : options));
+    return this.#submissions.submit(bytes, options instanceof Wait ? { wait: options } : options);
   }
 
   /** Returns how far a transaction has spread, and the verdicts on it, or null if the node does not know it. */
   async status(hash: string, options: Wait | ({ wait?: Wait } & CallOptions) = {}): Promise<TransactionStatus | null> {
     const { wait, signal } = options instanceof Wait ? { wait: options, signal: undefined } : options;
-    const path = `/transactions/${encodeURIComponent(checkedHash(hash))}/status${waitQuery(wait)}`;
+    const path = `/transactions/${encodeURIComponent(checkedHash(hash))}/status${waitQuery(wait) || "?ask=false"}`;
     return orNull("NOT_FOUND", this.#api.call("GET", path, { signal, waits: wait !== undefined }));
   }
 
@@ -164,6 +171,18 @@ export class PeerClient {
   }
 
   /**
+   * Judges each transaction before the node stores it, and resolves when the signal aborts. The node needs the setting
+   * `TransactionDistribution.Validate`, and the token the right `validate`. It continues after restarts of the node.
+   *
+   * @param validator rejects a transaction by throwing `Invalid` or returning false. `TryLater` gives no verdict yet.
+   * After three other errors, the node sets a received transaction aside for an operator, and refuses a submitted one.
+   * Judge a received transaction only by its bytes, or nodes end up with different transactions.
+   */
+  validate(validator: Validator, { signal }: CallOptions = {}): Promise<void> {
+    return new Validation(this.#api, validator, signal).run();
+  }
+
+  /**
    * Returns a subscriber whose cursor the node keeps.
    *
    * @param name 1 to 64 of `a-z`, `0-9`, `.`, `_` and `-`
@@ -176,7 +195,7 @@ export class PeerClient {
     return (await this.#api.call<{ subscribers: SubscriberStatus[] }>("GET", "/subscribers", { signal })).subscribers;
   }
 
-  /** Deletes a subscriber with its cursor and verdicts. Returns false if the node did not know it. */
+  /** Deletes a subscriber with its cursor and rejections. Returns false if the node did not know it. */
   async removeSubscriber(name: string, { signal }: CallOptions = {}): Promise<boolean> {
     return (await this.removeSubscriberWithReport(name, { signal })) !== null;
   }

@@ -1,3 +1,4 @@
+import * as crypto from "node:crypto";
 import type { Delivery } from "./deliveries.js";
 import { type Gap, gapOf } from "./gap.js";
 import { shortId } from "./log.js";
@@ -117,34 +118,63 @@ const TEXT: PropertyDescriptor = {
   },
 };
 
-/** Reads the messages of one stream. */
-export class MessageParser {
-  #previous: MessageJson | undefined;
+const IDENTITY_BYTES = 32;
+const LENGTH_BYTES = 4;
 
-  /** Reads the node's JSON of a message, and its raw payload. */
-  parse(event: string, raw: Buffer | undefined): MessageDelivery {
-    const json = JSON.parse(event) as MessageJson;
-    const { gap: _gap, missing: _missing, beganEarlier: _beganEarlier, ...shared } = json;
-    this.#previous = shared;
-    return deliveryOf(json, raw);
-  }
+/** A block begins with the envelope's identity and a message's index in it. Their hash is the message's ID. */
+const PLACE_BYTES = IDENTITY_BYTES + 4;
 
-  /** Reads an event `withheld`. The next message reports its gap. */
-  parseNotice(event: string): MessageDelivery {
-    const { gap: _, withheld, ...json } = JSON.parse(event) as MessageJson & { withheld: string };
-    this.#previous = undefined;
-    return { ...deliveryOf(json, Buffer.alloc(0)), withheld };
-  }
+/** An envelope has no more. */
+const MAX_BLOCK_MESSAGES = 1_024;
 
-  /** Reads an event `next`, which stands for a further message of the same request. */
-  parseNext(id: string, raw: Buffer | undefined): MessageDelivery {
-    if (!this.#previous) {
-      throw new Error("an event continues no message");
+/** Reads the node's JSON of a message, and its raw payload. */
+export function parseMessage(event: string, raw: Buffer | undefined): MessageDelivery {
+  return deliveryOf(JSON.parse(event) as MessageJson, raw);
+}
+
+/** Reads an event `withheld`. The next message reports its gap. */
+export function parseNotice(event: string): MessageDelivery {
+  const { gap: _, withheld, ...json } = JSON.parse(event) as MessageJson & { withheld: string };
+  return { ...deliveryOf(json, Buffer.alloc(0)), withheld };
+}
+
+/** Reads an event `block`, which has the JSON of its first message, and each payload after its length. */
+export function parseBlock(event: string, block: Buffer = Buffer.alloc(0)): MessageDelivery[] {
+  const first = JSON.parse(event) as MessageJson;
+  const { gap: _gap, missing: _missing, beganEarlier: _beganEarlier, ...shared } = first;
+  const place = Buffer.from(block.subarray(0, PLACE_BYTES));
+  const firstIndex = place.readUInt32BE(IDENTITY_BYTES);
+  return payloadsOf(block).map((payload, offset) => {
+    if (offset === 0) {
+      return deliveryOf(first, payload);
     }
-    const { position, number, requestIndex = 0 } = this.#previous;
-    const changes = { id, position: position + 1, number: number + 1, requestIndex: requestIndex + 1 };
-    return deliveryOf(Object.assign(this.#previous, changes), raw);
-  }
+    place.writeUInt32BE(firstIndex + offset, IDENTITY_BYTES);
+    shared.id = sha256(place);
+    shared.position = first.position + offset;
+    shared.number = first.number + offset;
+    shared.requestIndex = (first.requestIndex ?? 0) + offset;
+    return deliveryOf(shared, payload);
+  });
+}
+
+/** Node.js has the faster call from 20.12 on. */
+function sha256(bytes: Buffer): string {
+  return crypto.hash?.("sha256", bytes) ?? crypto.createHash("sha256").update(bytes).digest("hex");
+}
+
+/** Returns copies, so that a message which the application keeps does not keep its whole block. */
+function payloadsOf(block: Buffer): Buffer[] {
+  const payloads: Buffer[] = [];
+  let end = PLACE_BYTES;
+  do {
+    const start = end + LENGTH_BYTES;
+    end = start + block.readUInt32BE(end);
+    if (end > block.length || payloads.length === MAX_BLOCK_MESSAGES) {
+      throw new Error("a block is cut off or has too many messages");
+    }
+    payloads.push(Buffer.from(block.subarray(start, end)));
+  } while (end < block.length);
+  return payloads;
 }
 
 /** The message shares no object with others, because a handler may change it. */

@@ -1,6 +1,7 @@
 import { types } from "node:util";
 import { copyOf } from "./bytes.js";
 import { PeerError } from "./errors.js";
+import type { Item } from "./queue.js";
 import type { CallOptions } from "./signals.js";
 import { type Wait, waitQuery } from "./wait.js";
 
@@ -38,15 +39,11 @@ export interface PublishOptions extends CallOptions {
 }
 
 /** A message to publish. */
-export interface Outgoing {
+export interface Outgoing extends Item {
   readonly bytes: Uint8Array;
   readonly headers: Readonly<Record<string, string>>;
   readonly key: string | undefined;
   readonly expiresAt: number | undefined;
-  /** The query that asks for its wait. */
-  readonly query: string;
-  /** An upper bound for its bytes in a bulk request. */
-  readonly size: number;
 }
 
 /** Checks and copies a message. If the node had to refuse it, the others in the same request would fail too. */

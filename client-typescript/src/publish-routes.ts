@@ -73,7 +73,7 @@ function singleRoute({ expiresAt }: Outgoing, query: string): string {
   return expiresAt === undefined ? `messages${query}` : `expiring?expiresAt=${expiresAt}${query.replace("?", "&")}`;
 }
 
-/** Writes the binary format that docs/reference/messages.md describes. */
+/** Writes the binary format that design/client-protocol.md describes. */
 function encode(batches: readonly Batch[]): Buffer {
   const all = batches.flatMap(({ groups }) => groups.flatMap(({ messages }) => messages));
   const body = Buffer.allocUnsafe(all.reduce((sum, { size }) => sum + size, 0));

@@ -15,7 +15,7 @@ export interface TransactionStatus {
   /** Whether a verified copy is on this node's disk. */
   readonly held: boolean;
   readonly inOutbox: boolean;
-  /** `queued`, `offered`, `confirming`, `in-custody`, `dead` or `not-ours`. */
+  /** `queued`, `offered`, `confirming`, `in-custody`, `dead`, `discarded` or `not-ours`. */
   readonly stage: string;
   /** The number of peers that have stored it. */
   readonly custody: number;

@@ -3,7 +3,7 @@ import { type ConsumeOptions, Consumer, type Handler } from "./consumer.js";
 import type { Delivery } from "./deliveries.js";
 import { PeerError } from "./errors.js";
 import { FailurePolicy } from "./failure-policy.js";
-import type { Feed } from "./feed.js";
+import { type Feed, MAX_WINDOW, MIN_WINDOW } from "./feed.js";
 import { type Gap, reportingOnce } from "./gap.js";
 import { type CallOptions, onAbort } from "./signals.js";
 import { type ReadOptions, type SharedOptions, Subscription } from "./subscription.js";
@@ -29,12 +29,6 @@ export class Subscriber {
     this.#acknowledgements = new Acknowledgements(subscription);
   }
 
-  /** Use `TopicSubscriber.window`. */
-  static withWindow(subscriber: Subscriber, messages: number): Subscriber {
-    const { api, name, selection, shared, countsExcess } = subscriber.#subscription;
-    return new Subscriber(new Subscription(api, name, selection, shared, messages, countsExcess), subscriber.#policy);
-  }
-
   /** Use `TopicSubscriber.countExcessRejections`. */
   static countingExcess(subscriber: Subscriber): Subscriber {
     const { api, name, selection, shared, window } = subscriber.#subscription;
@@ -45,6 +39,18 @@ export class Subscriber {
   shared({ prefetch = 32, ackSeconds = 30 }: SharedOptions = {}): Subscriber {
     const { api, name, selection, window, countsExcess } = this.#subscription;
     return new Subscriber(new Subscription(api, name, selection, { prefetch, ackSeconds }, window, countsExcess), this.#policy);
+  }
+
+  /**
+   * Fixes how many deliveries the node sends beyond the last acknowledged one, from 256 to 16,384. A crash repeats at most
+   * that many. By default it is 256, plus as many as were acknowledged in the last second. Shared subscribers ignore it.
+   */
+  window(deliveries: number): Subscriber {
+    if (!Number.isInteger(deliveries) || deliveries < MIN_WINDOW || deliveries > MAX_WINDOW) {
+      throw new RangeError(`window: ${deliveries} (expected: ${MIN_WINDOW} to ${MAX_WINDOW})`);
+    }
+    const { api, name, selection, shared, countsExcess } = this.#subscription;
+    return new Subscriber(new Subscription(api, name, selection, shared, deliveries, countsExcess), this.#policy);
   }
 
   /** Returns this subscriber with another policy for a handler that throws. */

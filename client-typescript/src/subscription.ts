@@ -73,7 +73,9 @@ export class Subscription {
       query.set("shared", "true");
       query.set("prefetch", String(this.shared.prefetch));
       query.set("ackSeconds", String(this.shared.ackSeconds));
-    } else if (this.window !== undefined) {
+    } else if (this.window === undefined) {
+      query.set("autoWindow", "true");
+    } else {
       query.set("window", String(this.window));
     }
     const accepted = acceptedBy(options);
@@ -151,19 +153,18 @@ export class Subscription {
 
   /** Records a verdict, and returns whether any subscriber rejects the transaction. */
   async judge(
-    { gaveUp = false, ...verdict }: { hash: string; accepted: boolean; reason?: string; gaveUp?: boolean },
+    verdict: { hash: string; accepted: boolean; reason?: string },
     signal: AbortSignal | undefined,
     patienceMillis = this.api.patienceMillis,
   ): Promise<boolean> {
     const options = { sent: JSON.stringify(verdict), signal, patienceMillis };
-    const path = `${this.#path}/verdicts?gaveUp=${gaveUp}`;
-    return (await this.api.call<{ rejected: boolean }>("POST", path, options)).rejected;
+    return (await this.api.call<{ rejected: boolean }>("POST", `${this.#path}/verdicts`, options)).rejected;
   }
 
   /** Lets the node keep a delivery, with a verdict if it is a transaction and the token may give one. Retries. */
   async reject({ sequence, hash }: Delivery, reason: string, signal: AbortSignal): Promise<void> {
     const keep = async (): Promise<void> => {
-      const verdict = { hash, accepted: false, reason, gaveUp: true };
+      const verdict = { hash, accepted: false, reason };
       if (this.selection || (await orNull("MISSING_RIGHT", this.judge(verdict, signal, Infinity))) === null) {
         const sent = JSON.stringify({ position: sequence, reason });
         const query = this.countsExcess ? "?countExcess=true" : "";

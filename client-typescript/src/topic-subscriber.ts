@@ -6,9 +6,6 @@ import type { CallOptions } from "./signals.js";
 import { Subscriber } from "./subscriber.js";
 import type { SharedOptions, Subscription } from "./subscription.js";
 
-const MIN_WINDOW = 256;
-const MAX_WINDOW = 16_384;
-
 /** Handles one message, and may return a promise. `signal` aborts when the consumer is closing. */
 export type MessageHandler = (message: Message, context: { readonly signal: AbortSignal }) => unknown;
 
@@ -48,15 +45,9 @@ export class TopicSubscriber {
     return new TopicSubscriber(this.#subscription, this.#subscriber.shared(options));
   }
 
-  /**
-   * Sets how many messages the node sends beyond the last acknowledged one, from 256 to 16,384. A busy topic needs more
-   * than the default of 256, but a crash then repeats up to that many. Shared subscribers ignore it.
-   */
+  /** Limits the unacknowledged messages, as {@link Subscriber.window} does. */
   window(messages: number): TopicSubscriber {
-    if (!Number.isInteger(messages) || messages < MIN_WINDOW || messages > MAX_WINDOW) {
-      throw new RangeError(`window: ${messages} (expected: ${MIN_WINDOW} to ${MAX_WINDOW})`);
-    }
-    return new TopicSubscriber(this.#subscription, Subscriber.withWindow(this.#subscriber, messages));
+    return new TopicSubscriber(this.#subscription, this.#subscriber.window(messages));
   }
 
   /** Returns this subscriber with another policy for a handler that throws. The node keeps each rejected message. */

@@ -16,7 +16,7 @@ let isListening = false;
 function warnAtExit(): void {
   console.warn(
     `sorcha-peer-client: the process is exiting, and ${count} messages or transactions may not have reached the node. ` +
-      "Await flush() and your submissions first.",
+      "Await flush() first.",
   );
 }
 
@@ -54,7 +54,7 @@ function terminate(): never {
 }
 
 /** An open call keeps the process alive, except after `process.exit` or an uncaught error. */
-export function onCallOpened(): void {
+function onCallOpened(): void {
   if (count++ === 0) {
     process.on("exit", warnAtExit);
   }
@@ -65,7 +65,7 @@ export function onCallOpened(): void {
   }
 }
 
-export function onCallEnded(hasSucceeded: boolean): void {
+function onCallEnded(hasSucceeded: boolean): void {
   if (terminating.aborted && !hasSucceeded) {
     failedWhileTerminating++;
   }

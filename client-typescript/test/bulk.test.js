@@ -128,7 +128,7 @@ test("a batch of transactions that is too large for a proxy is split in order", 
 });
 
 test("a number of copies is strict, and custody names none", async (t) => {
-  const node = await fakeNode(t, (_, response) => say(response, 202, { hash: "ab", sequence: 1 }));
+  const node = await fakeNode(t, (_, response) => say(response, 200, [{ hash: "ab", sequence: 1 }]));
   for (const wait of [Wait.custody({ seconds: 5 }), Wait.copies(3)]) {
     await new PeerClient(node).submit("a", wait);
   }

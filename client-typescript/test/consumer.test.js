@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { promisify } from "node:util";
 import { FailurePolicy, PeerClient } from "sorcha-peer-client";
+import { Acknowledgements } from "../dist/acknowledgements.js";
 import { fakeNode, refuse, row, say } from "./fake-node.js";
 import { consume, gate, until } from "./support.js";
 
@@ -49,6 +51,77 @@ test("handlers do not wait for acknowledgements, but close does", async (t) => {
 
   assert.equal(await closed, true);
   assert.deepEqual(acks.at(-1), { sequence: 3 });
+});
+
+test("a subscriber of transactions has an automatic window, unless it fixes one or is shared", async (t) => {
+  const { orders, streams } = await subscriberOf(t, "");
+  for (const subscriber of [orders, orders.window(256), orders.window(256).shared()]) {
+    await consume(t, subscriber, () => {}).ready();
+  }
+  const windows = streams.map(({ req }) => req.url.match(/\w*window=\w+/gi));
+  assert.deepEqual(windows, [["autoWindow=true"], ["window=256"], null]);
+});
+
+for (const [window, expected] of [
+  [256, [1, 10, 138, 266, 394, 450]],
+  [undefined, [1, 10, 147, 412, 450]],
+]) {
+  test(`a consumer with ${window ? "a fixed" : "an automatic"} window acknowledges after 100 ms, or before the window is full`, async (t) => {
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    t.mock.method(performance, "now", () => 0);
+    const sent = [];
+    const subscription = { window, acknowledge: async (sequences) => sent.push(sequences.at(-1)) > 0 };
+    const acknowledgements = new Acknowledgements(subscription, true);
+    const handle = async (first, last) => {
+      for (let sequence = first; sequence <= last; sequence++) {
+        void acknowledgements.share(sequence, 0, undefined);
+        await nextTurn();
+      }
+    };
+
+    await handle(1, 10);
+    t.mock.timers.tick(100);
+    await nextTurn();
+    await handle(11, 450);
+    acknowledgements.hurry();
+    await nextTurn();
+
+    assert.deepEqual(sent, expected);
+  });
+}
+
+test("a slow handler that never waits does not keep its acknowledgements back", async (t) => {
+  let now = 0;
+  t.mock.method(performance, "now", () => now);
+  const sequences = Array.from({ length: 250 }, (_, index) => index + 1);
+  const { orders, acks } = await subscriberOf(t, sequences.map((each) => event(each)).join(""), {
+    batch: (response) => say(response, 200, Buffer.concat(sequences.map((each) => row(each, "a")))),
+  });
+  const acksSeen = [];
+  const consumer = consume(t, orders, () => {
+    now += 1_000;
+    acksSeen.push(acks.length);
+  });
+  await until(() => acksSeen.length === sequences.length);
+  await consumer.close();
+  assert.ok(acksSeen.at(-1) > 1);
+});
+
+test("a consumer with a full window learns at once that its name was taken", async (t) => {
+  const stuck = gate();
+  const events = Array.from({ length: 16_384 }, (_, index) => event(index + 1, { from: "ab".repeat(32) }));
+  const { orders, streams } = await subscriberOf(t, events.join(""));
+  let handled = 0;
+  const consumer = consume(t, orders, () => ++handled && stuck);
+  await until(() => handled === 1);
+
+  // The client answers the end of the connection only when it has read everything.
+  const { socket } = streams[0];
+  streams[0].end('event: taken\ndata: {"status":409,"code":"SUBSCRIBER_TAKEN"}\n\n', () => socket.end());
+  await until(() => socket.destroyed).finally(stuck.open);
+
+  await assert.rejects(consumer.await(), { code: "SUBSCRIBER_TAKEN" });
+  assert.equal(handled, 1);
 });
 
 test("a subscriber that the node has lost is not created again", async (t) => {

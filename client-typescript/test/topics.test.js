@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { FailurePolicy, PeerClient, Wait } from "sorcha-peer-client";
+import { parseBlock } from "../dist/messages.js";
 import { fakeNode, refuse, say } from "./fake-node.js";
 import { consume, gate, until } from "./support.js";
 
@@ -78,11 +80,22 @@ test("the log names a message by its short ID", async (t) => {
   assert.match(console.warn.mock.calls[0].arguments[0], /failed on 1032ab75da, attempt 1/);
 });
 
-test("a compact event continues the message before it, without its losses or a handler's changes", async (t) => {
+/** An envelope's identity, and the index of a message in it. */
+const placeOf = (index) => `${"i".repeat(32)}\0\0\0${String.fromCharCode(index)}`;
+
+const block = (position, text, more) => event(position, { ...more, text }).replace("event: message", "event: block");
+
+test("a block that is cut off or longer than an envelope is refused", () => {
+  for (const rest of ["", "\0", "\0\0\0\x02a", "\0\0\0\0".repeat(1_025)]) {
+    assert.throws(() => parseBlock('{"position":1}', Buffer.from(placeOf(0) + rest)));
+  }
+});
+
+test("the further messages of a block have their own IDs, and neither its losses nor a handler's changes", async (t) => {
   const missing = [{ epoch: "e", first: 1, last: 4 }];
   const first = { number: 5, idempotencyKey: "k", headers: { unit: "kg" }, missing, beganEarlier: true };
-  const next = (position) => `event: next\ndata: ${idOf(position)}\nbytes: 2\nm${position}\n\n`;
-  const { node } = await subscriberOf(t, event(1, first) + next(2) + next(3));
+  const idAt = (index) => createHash("sha256").update(placeOf(index)).digest("hex");
+  const { node } = await subscriberOf(t, block(1, `${placeOf(6)}\0\0\0\x02m1\0\0\0\x02m2\0\0\0\0`, first));
   const read = [];
   for await (const message of new PeerClient(node).topic("stock.eu").messagesAfter(0)) {
     const { id, position, number, requestIndex, text, headers, beganEarlier } = { ...message };
@@ -93,8 +106,8 @@ test("a compact event continues the message before it, without its losses or a h
 
   assert.deepEqual(read, [
     [idOf(1), 1, 5, 0, "m1", "kg", missing, true],
-    [idOf(2), 2, 6, 1, "m2", "kg", [], undefined],
-    [idOf(3), 3, 7, 2, "m3", "kg", [], undefined],
+    [idAt(7), 2, 6, 1, "m2", "kg", [], undefined],
+    [idAt(8), 3, 7, 2, "", "kg", [], undefined],
   ]);
 });
 
@@ -106,8 +119,9 @@ test("a message that the node has flagged reaches no handler, and is reported as
   const { shop, posted, node } = await subscriberOf(t, events.map((more, index) => event(index + 1, more)).join(""));
   const handled = [];
   const handle = ({ position }) => handled.push(position);
-  consume(t, shop, handle, { onLate: handle });
+  const consumer = consume(t, shop, handle, { onLate: handle });
   await until(() => handled.includes(4));
+  await consumer.close();
 
   assert.deepEqual(handled, [4]);
   assert.deepEqual(posted.rejections, [1, 2, 3].map((position) => ({ position, reason: "expired" })));
@@ -128,8 +142,9 @@ test("the clock is checked before a retry and after a wait in the queue, and onE
     if (calls.length === 2) throw new Error("the log is full");
     if (position === 2) done.open();
   };
-  consume(t, shop.onFailure(FailurePolicy.retryForever().backoff(1, 1)), fail, { onExpired });
+  const consumer = consume(t, shop.onFailure(FailurePolicy.retryForever().backoff(1, 1)), fail, { onExpired });
   await done;
+  await consumer.close();
 
   assert.deepEqual(calls, ["handler 1", "expired 1 true", "expired 1 true", "expired 2 true"]);
   assert.deepEqual(posted.rejections, []);
@@ -265,8 +280,10 @@ test("each handler asks for its messages", async (t) => {
   const { shop, node } = await subscriberOf(t, events.map((more, index) => event(index + 1, more)).join(""));
   const seen = [];
   const note = (name) => () => seen.push(name);
-  consume(t, shop.countExcessRejections(), note("next"), { onLate: note("late"), onRetired: note("retired"), onExpired: note("expired") });
+  const handlers = { onLate: note("late"), onRetired: note("retired"), onExpired: note("expired") };
+  const consumer = consume(t, shop.countExcessRejections(), note("next"), handlers);
   await until(() => seen.length === events.length);
+  await consumer.close();
 
   assert.deepEqual(seen, ["retired", "retired", "expired", "next"]);
   assert.match(decodeURIComponent(node.requests[0]), /&accept=expired,late,retired&countExcess=true/);
@@ -301,7 +318,7 @@ test("a reader reconnects with the position and ID of its last message", async (
   assert.equal((await messages.next()).value.text, "m7");
   assert.deepEqual([...(await messages.next()).value.bytes], [0xc3, 0xa9, 0]);
   await messages.return();
-  const path = "GET /api/v1/messages/stream?topics=stock.*,orders&strangers=true&raw=true&compact=true&gaps=true";
+  const path = "GET /api/v1/messages/stream?topics=stock.*,orders&strangers=true&raw=true&blocks=true&gaps=true";
   assert.deepEqual(node.requests, [`${path}&after=0`, `${path}&after=7&afterId=${idOf(7)}`]);
 });
 

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 
 const MANIFESTS = "../kubernetes/sorcha-peer.yaml";
-const HEAD = `# Three nodes in a Kubernetes cluster. They form a private network: see docs/operate/clusters.md.
+const HEAD = `# Three nodes in a Kubernetes cluster. They form a private network: see docs/operate/deploy.md.
 # Rendered from deploy/helm/sorcha-peer by 'deploy/helm/check --update'. Change the chart, not this file.
 `;
 

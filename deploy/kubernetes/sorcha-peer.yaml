@@ -1,4 +1,4 @@
-# Three nodes in a Kubernetes cluster. They form a private network: see docs/operate/clusters.md.
+# Three nodes in a Kubernetes cluster. They form a private network: see docs/operate/deploy.md.
 # Rendered from deploy/helm/sorcha-peer by 'deploy/helm/check --update'. Change the chart, not this file.
 ---
 # Source: sorcha-peer/templates/network-policy.yaml

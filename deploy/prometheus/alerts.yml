@@ -160,7 +160,7 @@ groups:
         annotations:
           summary: Certificate needs renewal
           description: >-
-            The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. A restart issues a new one for the node; that of the APIs is renewed in its file.
+            The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. Replace the file of a configured certificate, which needs no restart. With invitations, check that the authority is running.
           runbook: docs/runbook.md, row PeerCertificateExpiring; or 'sorcha-peer explain cert.expiring'
       - alert: PeerDedupSaturated
         expr: >-

@@ -35,22 +35,22 @@
     <!-- DependantIT compares these with the parent of the other modules. -->
     <version.accp>2.5.0</version.accp>
     <version.bouncycastle>1.87</version.bouncycastle>
-    <version.error-prone-annotations>2.50.0</version.error-prone-annotations>
-    <version.grpc>1.85.1</version.grpc>
+    <version.error-prone-annotations>2.51.0</version.error-prone-annotations>
+    <version.grpc>1.86.0</version.grpc>
     <version.gson>2.15.0</version.gson>
-    <version.jackson>3.3.0</version.jackson>
+    <version.jackson>3.3.1</version.jackson>
     <version.javalin>7.3.0</version.javalin>
-    <version.jetty>12.1.15</version.jetty>
-    <version.jline>4.6.0</version.jline>
-    <version.logback>1.6.8</version.logback>
-    <version.micrometer>1.18.0</version.micrometer>
-    <version.netty>4.2.21.Final</version.netty>
-    <version.netty-tcnative>2.0.86.Final</version.netty-tcnative>
-    <version.opentelemetry>1.68.0</version.opentelemetry>
+    <version.jetty>12.1.16</version.jetty>
+    <version.jline>4.7.1</version.jline>
+    <version.logback>1.6.10</version.logback>
+    <version.micrometer>1.18.1</version.micrometer>
+    <version.netty>4.2.22.Final</version.netty>
+    <version.netty-tcnative>2.0.87.Final</version.netty-tcnative>
+    <version.opentelemetry>1.69.1</version.opentelemetry>
     <version.picocli>4.7.7</version.picocli>
-    <version.protobuf>4.36.2</version.protobuf>
+    <version.protobuf>4.37.1</version.protobuf>
     <version.slf4j>2.0.20</version.slf4j>
-    <version.sqlite>3.54.1.0</version.sqlite>
+    <version.sqlite>3.55.0.0</version.sqlite>
   </properties>
 
   <dependencyManagement>
@@ -298,12 +298,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
     </plugins>
   </build>

@@ -24,9 +24,14 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.sorcha.peer</groupId>
+      <artifactId>sorcha-peer-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>
-      <version>1.62.0</version>
+      <version>1.66.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

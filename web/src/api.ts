@@ -24,6 +24,7 @@ export type {
   NetworkRow as Member,
   NetworkStatusLink as MemberLink,
   NetworkStatusMember as MemberStatus,
+  NetworkStatusSites as Sites,
   NetworkStatusOverview as NetworkStatus,
   NetworkStatusProblem as MemberProblem,
   NodeBackfill as HistoryFetch,

@@ -3,7 +3,7 @@ import { base } from './base';
 import { append, applyPeers, Connection, type LinkState, type Message, UNSEEN_MILLIS } from './connection';
 import { learnNames } from './directory';
 import type { Word } from './live.worker';
-import { api, key, signedOut } from './session';
+import { api, key, sessionEnded } from './session';
 import type { History, NodeEvent, Now, Peer, StoredTransaction } from './api';
 
 /** Latest state of the node. */
@@ -97,8 +97,8 @@ function hear(message: Message): void {
         return;
       case 'link':
         link.value = message.data;
-        if (message.data === 'signed-out' && key.peek()) {
-          signedOut('The session has expired. Sign in again.');
+        if (message.data === 'signed-out') {
+          sessionEnded(key.peek());
         }
         return;
     }

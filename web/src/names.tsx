@@ -32,7 +32,7 @@ const ownId = computed(() => now.value?.status.id);
 const own = computed(() => (now.value ? ownName(now.value.status) : ''));
 
 /**
- * Returns the name of a peer, or nothing. A name that only the peer itself claims has quotes and a question mark.
+ * Returns the name of a peer, or nothing. A name that only the peer itself claims has quotes.
  *
  * @param hint name to use if the node no longer knows the peer
  */
@@ -46,7 +46,7 @@ function known(id: string, hint?: Name): { text: string; claimed: boolean } | un
     return undefined;
   }
   const text = visible(found.name);
-  return { text: found.certified ? text : `"${text}"?`, claimed: !found.certified };
+  return { text: found.certified ? text : `“${text}”`, claimed: !found.certified };
 }
 
 export function isClaimed(id: string): boolean {
@@ -103,7 +103,7 @@ export function PeerName({ id, hint }: { id: string; hint?: Name | undefined }) 
     );
   }
   return (
-    <span class="named" title={name.claimed ? `${name.text} The peer chose this name, and no authority has certified it.` : name.text}>
+    <span class="named" title={name.claimed ? `${name.text}: the peer chose this name, and no authority has certified it.` : name.text}>
       <bdi class={name.claimed ? 'peer-name claimed cut' : 'peer-name cut'}>{name.text}</bdi> <code class="muted">{shortId(id)}</code>
     </span>
   );

@@ -3,6 +3,7 @@ import { learnNames } from './directory';
 import { brief, YEAR_MILLIS } from './format';
 import { everyPeer, now } from './live';
 import { needsAttention, useNetworkStatus } from './network-status';
+import { isRemoved } from './removal';
 import type { Member, MemberStatus, Network, Peer } from './api';
 import type { Tone } from './ui/bits';
 import { useApi } from './ui/use-api';
@@ -28,11 +29,12 @@ export interface Nodes {
   sharing: boolean | undefined;
 }
 
-type State = Peer['state'] | 'slow' | 'self' | 'expired' | 'troubled' | 'away' | 'unlinked' | 'unreachable';
+type State = Peer['state'] | 'slow' | 'refused' | 'self' | 'expired' | 'troubled' | 'away' | 'unlinked' | 'unreachable' | 'unknown';
 
 /** States in the order of the list, problems first. */
 export const STATES: Record<State, { tone: Tone; word: string; rank: number }> = {
   failing: { tone: 'bad', word: 'Failing', rank: 0 },
+  refused: { tone: 'bad', word: 'Refused', rank: 0 },
   silent: { tone: 'warn', word: 'Silent', rank: 1 },
   unreachable: { tone: 'warn', word: 'Unreachable', rank: 1 },
   gone: { tone: 'bad', word: 'Gone', rank: 2 },
@@ -43,13 +45,18 @@ export const STATES: Record<State, { tone: Tone; word: string; rank: number }> =
   self: { tone: 'ok', word: 'This node', rank: 7 },
   unlinked: { tone: 'idle', word: 'Not linked', rank: 8 },
   unverified: { tone: 'idle', word: 'Unverified', rank: 8 },
+  unknown: { tone: 'idle', word: 'Unknown', rank: 8 },
   left: { tone: 'idle', word: 'Left', rank: 9 },
+  revoked: { tone: 'idle', word: 'Revoked', rank: 9 },
   away: { tone: 'idle', word: 'Away', rank: 10 },
 };
 
 /** Returns the state of a node. A leaf learns from its own calls alone that an authority to which it has no link is missing. */
 export function stateOfNode(node: KnownNode): State {
   const state = reportedState(node);
+  if (isRemoved.peek() && state !== 'self') {
+    return 'unknown';
+  }
   return node.unreachable && (state === 'unverified' || state === 'unlinked') ? 'unreachable' : state;
 }
 
@@ -62,7 +69,10 @@ function reportedState({ id, peer, status, member }: KnownNode): State {
   if (member && moment && member.until < moment.at) {
     return 'expired';
   }
-  if (peer?.presence === 'silent' || peer?.presence === 'gone' || peer?.presence === 'left') {
+  if (peer?.presence === 'revoked' || status?.state === 'revoked') {
+    return 'revoked';
+  }
+  if (peer?.presence === 'refused' || peer?.presence === 'silent' || peer?.presence === 'gone' || peer?.presence === 'left') {
     return peer.presence;
   }
   const linked = peer?.status ?? peer?.state;
@@ -97,7 +107,7 @@ export function isOnline(node: KnownNode): boolean {
 }
 
 export function isTroubled(node: KnownNode): boolean {
-  return node.unreachable === true || STATES[stateOfNode(node)].rank <= STATES.troubled.rank || (node.status !== undefined && needsAttention(node.status));
+  return (node.unreachable === true && !isRemoved.peek()) || STATES[stateOfNode(node)].rank <= STATES.troubled.rank || (node.status !== undefined && needsAttention(node.status));
 }
 
 /** Says for how long this node can still keep what an absent member lacks: the rest of the forecast that the Storage page shows. */

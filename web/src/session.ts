@@ -5,6 +5,8 @@ import type { Method, Path, ProblemBody, RequestBody, ResponseBody } from './api
 /** The session's key. Other ports cannot read it; nodes behind one proxy have one each. The second secret is a cookie that no script can read. */
 const STORED = `sorcha-peer-session${base}`;
 
+const SIGNED_OUT = 'You are signed out.';
+
 export const key = signal(localStorage.getItem(STORED) ?? '');
 
 /** Reason for signing in again, or empty. */
@@ -29,10 +31,25 @@ function keep(newKey: string): void {
   }
 }
 
-/** Ends the session and shows the sign-in page. */
-export function signedOut(note: string): void {
-  signInNote.value = note;
-  keep('');
+/** Takes the key that another tab has stored. All tabs share the cookie, and so the session. */
+function followOtherTabs(): void {
+  const stored = localStorage.getItem(STORED) ?? '';
+  if (stored !== key.peek()) {
+    signInNote.value = stored ? '' : SIGNED_OUT;
+    key.value = stored;
+  }
+}
+
+addEventListener('storage', (event) => (event.key ?? STORED) === STORED && followOtherTabs());
+addEventListener('pageshow', (event) => event.persisted && followOtherTabs());
+
+/** The node has refused a key. It stays stored, because another tab may be replacing it right now. */
+export function sessionEnded(refused: string): void {
+  // A request that was on its way while the key changed says nothing new.
+  if (refused && refused === key.peek()) {
+    signInNote.value = 'The session has ended. That happens when the node restarts, when its token changes, and after 16 hours without use.';
+    key.value = '';
+  }
 }
 
 async function fail(answer: Response): Promise<never> {
@@ -52,9 +69,8 @@ async function ask(method: string, path: string, body?: unknown): Promise<Respon
   } catch {
     throw new Problem(0, 'UNREACHABLE', 'the node does not answer');
   }
-  // A request that was on its way while the user signed out says nothing new.
-  if (answer.status === 401 && used === key.value) {
-    signedOut('The session has expired. Sign in again.');
+  if (answer.status === 401) {
+    sessionEnded(used);
   }
   return answer.ok ? answer : fail(answer);
 }
@@ -97,7 +113,7 @@ export async function download(path: string, name: string): Promise<void> {
 async function open(headers: Record<string, string>, body: unknown): Promise<void> {
   const answer = await fetch(`${base}/api/v1/session`, {
     method: 'POST',
-    headers: { 'Content-Type': 'application/json', ...headers },
+    headers: { 'Content-Type': 'application/json', 'X-Session-Key': key.peek(), ...headers },
     body: JSON.stringify(body),
   });
   if (!answer.ok) {
@@ -113,9 +129,17 @@ export function signInWithToken(token: string): Promise<void> {
   return open({ Authorization: `Bearer ${token}` }, {});
 }
 
+/** Signs all tabs out. It fails unless the node confirms that the session is over. */
 export async function signOut(): Promise<void> {
-  await api('DELETE', 'session').catch(() => undefined);
-  signedOut('You are signed out.');
+  try {
+    await api('DELETE', 'session');
+  } catch (failure) {
+    if (!(failure instanceof Problem && failure.status === 401)) {
+      throw failure;
+    }
+  }
+  signInNote.value = SIGNED_OUT;
+  keep('');
 }
 
 /** Signs in with the code of a sign-in link, if the address has one, and removes it from the address. */

@@ -26,7 +26,10 @@ export default defineConfig({
     },
   },
   themeConfig: {
-    nav: [{ text: "Contents", link: "/docs/" }],
+    nav: [
+      { text: "Contents", link: "/docs/" },
+      { text: "Commands", link: "/docs/reference/commands" },
+    ],
     sidebar: sidebar(),
     outline: [2, 3],
     search: { provider: "local", options: { detailedView: true } },

@@ -6,8 +6,9 @@ import type { DefaultTheme } from "vitepress";
 /** The repository. All its Markdown files are pages, because the manual links to many of them. */
 export const root: string = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** A folder's README becomes its index page. */
+/** A folder's README becomes its index page, and the page that the program writes joins the reference. */
 export function route(page: string): string {
+  if (page === "build/site/commands.md") return "docs/reference/commands.md";
   return page.replace(/README\.md$/, "index.md");
 }
 

@@ -2,8 +2,8 @@
 
 from ._asyncio import AsyncPeer, AsyncSubscriber, AsyncTopic, AsyncValues
 from ._blocking import Peer, Subscriber, Topic, Values
-from ._errors import PeerError, Reject
-from ._models import Delivery, Gap, Message, Missing, Origin, Receipt, TransactionReceipt
+from ._errors import Invalid, InvalidTransaction, PeerError, Reject, TryLater
+from ._models import Candidate, Delivery, Gap, Message, Missing, Origin, Receipt, TransactionReceipt
 from ._options import FailurePolicy, Shared, Wait
 from ._tables import ValueEntry, ValuesReceipt, ValueTable
 
@@ -12,9 +12,12 @@ __all__ = [
     "AsyncSubscriber",
     "AsyncTopic",
     "AsyncValues",
+    "Candidate",
     "Delivery",
     "FailurePolicy",
     "Gap",
+    "Invalid",
+    "InvalidTransaction",
     "Message",
     "Missing",
     "Origin",
@@ -26,6 +29,7 @@ __all__ = [
     "Subscriber",
     "Topic",
     "TransactionReceipt",
+    "TryLater",
     "ValueEntry",
     "ValueTable",
     "Values",

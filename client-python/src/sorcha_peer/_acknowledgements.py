@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Callable
-from typing import NamedTuple
 
 from ._errors import PeerError
 from ._feed import Row
@@ -12,25 +11,21 @@ from ._subscription import Subscription
 _MAX_SEQUENCES = 4096
 
 
-class _Pending(NamedTuple):
-    rewound_at_millis: int
-    is_retry: bool
-
-
 class Acknowledgements:
     """One request at a time takes all that have gathered. The node's window limits how many that can be."""
 
     def __init__(self, subscription: Subscription, on_refusal: Callable[[PeerError], None]) -> None:
         self._subscription = subscription
         self._on_refusal = on_refusal
-        self._pending: dict[int, _Pending] = {}
+        # For each sequence, the time of its rewind and whether it is a retry.
+        self._pending: dict[int, tuple[int, bool]] = {}
         self._sender: asyncio.Task[None] | None = None
 
     def __contains__(self, sequence: int) -> bool:
         return sequence in self._pending
 
     def add(self, row: Row) -> None:
-        self._pending[row.sequence] = _Pending(row.rewound_at_millis, row.item.retry)
+        self._pending[row.sequence] = row.rewound_at_millis, row.item.retry
         if self._sender is None or self._sender.done():
             self._sender = asyncio.create_task(self._send())
 
@@ -54,7 +49,7 @@ class Acknowledgements:
             while self._pending:
                 sequences = self._next_sequences()
                 try:
-                    await self._subscription.acknowledge(sequences, self._pending[sequences[0]].rewound_at_millis)
+                    await self._subscription.acknowledge(sequences, self._pending[sequences[0]][0])
                 except PeerError as error:
                     await self._subscription.api.back_off(error, failures)
                     failures += 1
@@ -67,10 +62,10 @@ class Acknowledgements:
 
     def _next_sequences(self) -> list[int]:
         """A retried item goes by itself, because a higher sequence does not cover it."""
-        first = next(iter(self._pending.values()))
+        first = _, is_retry = next(iter(self._pending.values()))
         sequences: list[int] = []
         for sequence, pending in self._pending.items():
-            if sequences and (pending != first or first.is_retry or len(sequences) == _MAX_SEQUENCES):
+            if sequences and (pending != first or is_retry or len(sequences) == _MAX_SEQUENCES):
                 break
             sequences.append(sequence)
         return sequences

@@ -18,6 +18,8 @@ from ._resolver import Resolver
 
 T = TypeVar("T")
 
+VALIDATION_PATH = "/validation"
+
 log = logging.getLogger("sorcha_peer")
 
 # The node responds within 30 seconds plus a wait for copies, and sends a line of a stream every ten seconds.
@@ -38,7 +40,7 @@ class Api:
         self.patience = patience
         self._finder = finder
         self._access: Access | None = None
-        self._sessions: dict[bool, aiohttp.ClientSession] = {}
+        self._sessions: dict[str, aiohttp.ClientSession] = {}
         self._responses: set[aiohttp.ClientResponse] = set()
         self._is_closed = False
         self._home: tuple[asyncio.AbstractEventLoop, int] | None = None
@@ -72,7 +74,10 @@ class Api:
         self, method: str, path: str, body: bytes | None = None, headers: Mapping[str, str] | None = None
     ) -> Any:
         """Makes one attempt, and returns the document of the response."""
-        content = await self.read(method, path, body, headers)
+        return await self.read_json(await self.open(method, path, body, headers))
+
+    async def read_json(self, response: aiohttp.ClientResponse) -> Any:
+        content = await self._read_body(response)
         try:
             return json.loads(content or b"{}")
         except ValueError:
@@ -96,7 +101,7 @@ class Api:
         refusal: PeerError | None = None
         refused_token = None
         while True:
-            session = self._session(waits="wait=" in path)
+            session = self._session(method, path)
             try:
                 access = self._access = self._access or self._finder.find()
                 if refusal and access.token == refused_token:
@@ -170,19 +175,28 @@ class Api:
                     raise bad_response(f"the response has more than {_MAX_RESPONSE_BYTES} bytes")
         return bytes(content)
 
-    def _session(self, waits: bool) -> aiohttp.ClientSession:
-        """Requests that wait for copies or values have their own connections, so that they cannot hold up the others."""
+    def _session(self, method: str, path: str) -> aiohttp.ClientSession:
+        """Requests that wait for copies or values have their own connections, so that they cannot hold up the others.
+
+        So have submissions, which wait for each other, and a validator, because submissions wait for it.
+        """
         if self._is_closed:
             raise closed()
         self.require_own_loop()
-        if waits not in self._sessions:
-            limit = _MAX_WAITING_CONNECTIONS if waits else _MAX_CONNECTIONS
-            self._sessions[waits] = aiohttp.ClientSession(
+        if path.startswith(VALIDATION_PATH):
+            pool = "validator"
+        elif method == "POST" and path.startswith("/transactions"):
+            pool = "submissions"
+        else:
+            pool = "waiting" if "wait=" in path else "other"
+        if pool not in self._sessions:
+            limit = _MAX_WAITING_CONNECTIONS if pool == "waiting" else _MAX_CONNECTIONS
+            self._sessions[pool] = aiohttp.ClientSession(
                 connector=aiohttp.TCPConnector(limit=limit, resolver=Resolver()),
                 cookie_jar=aiohttp.DummyCookieJar(),
                 skip_auto_headers=["Accept-Encoding"],
             )
-        return self._sessions[waits]
+        return self._sessions[pool]
 
 
 def pause_after(error: PeerError, failures: int) -> float:

@@ -10,17 +10,19 @@ from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
 from ._access import FilePath, Finder
+from ._api import unless
 from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_timeout, raise_unless_masking
 from ._consumer import Consumer, Handlers
 from ._cursor import Accept, Cursor
 from ._failures import AsyncReceiptFuture
-from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
+from ._models import Candidate, Delivery, Gap, Message, Receipt, TransactionReceipt
 from ._options import FailurePolicy, Shared, Wait, select
-from ._outgoing import Payload, prepare, to_bytes
+from ._outgoing import Outgoing, Payload, prepare, prepare_transaction
 from ._readers import AsyncReader, Source, source_of
 from ._sigterm import is_terminating
 from ._subscription import Start, Subscription
 from ._tables import ValueEntry, ValuesReceipt, ValueTable
+from ._validator import validate
 from ._values import TableRoutes, encode_changes, encode_snapshot
 
 Item = TypeVar("Item", Message, Delivery)
@@ -74,12 +76,20 @@ class AsyncPeer:
         return AsyncValues(self._client, TableRoutes(topic, origin))
 
     async def flush(self) -> None:
-        """Does what `AsyncTopic.flush` does, for all topics."""
+        """Does what `AsyncTopic.flush` does, for all topics and for transactions."""
         await self._client.publisher.flush()
 
     async def submit(self, transaction: Payload, *, wait: Wait | None = None) -> TransactionReceipt:
         """Returns when the node has a plain transaction on disk. The same bytes are always safe to submit again."""
-        return await self._client.submit(to_bytes(transaction), wait)
+        future: asyncio.Future[TransactionReceipt] = asyncio.get_running_loop().create_future()
+        _enqueue_awaited(self._client, prepare_transaction(transaction, wait, future))
+        return await future
+
+    async def send(self, transaction: Payload, *, wait: Wait | None = None) -> asyncio.Future[TransactionReceipt]:
+        """Queues a transaction, and returns the future of its receipt. See `Peer.send`."""
+        future: asyncio.Future[TransactionReceipt] = AsyncReceiptFuture()
+        await _send(self._client, prepare_transaction(transaction, wait, future))
+        return future
 
     async def find(self, hash: str) -> bytes | None:
         """Returns the bytes of a transaction, or None if neither the node nor a linked peer has them."""
@@ -109,11 +119,19 @@ class AsyncPeer:
         after: Start = None,
         since: datetime | None = None,
         shared: Shared | None = None,
+        window: int | None = None,
         envelopes: bool = False,
     ) -> "AsyncSubscriber[Delivery]":
         """Does what `AsyncTopic.subscriber` does, for plain transactions. `envelopes` adds those that carry messages."""
-        subscription = Subscription(self._client.api, name, None, after, since, shared, envelopes=envelopes)
+        subscription = Subscription(self._client.api, name, None, after, since, shared, window, envelopes=envelopes)
         return AsyncSubscriber(self._client, subscription)
+
+    async def validate(self, check: Callable[[Candidate], object]) -> None:
+        """Judges each transaction before the node stores it, until the client is closed or the task is cancelled.
+
+        The function may be a coroutine function. See `Peer.validate`.
+        """
+        await unless("CLOSED", validate(self._client.api, lambda batch: batch.judge(check)))
 
     async def request(self, method: str, path: str, json: object = None) -> Any:
         """Calls any other JSON route, such as `request("GET", "/health")`. Only a GET is retried."""
@@ -138,12 +156,9 @@ class AsyncTopic:
         wait: Wait | None = None,
     ) -> Receipt:
         """Returns when the node has the message on disk. Concurrent calls share requests. See `Topic.publish`."""
-        self._client.api.require_own_loop()
         future: asyncio.Future[Receipt] = asyncio.get_running_loop().create_future()
         message = prepare(self._settings.single_name, payload, headers, key, expires, wait, 0, future)
-        message.is_awaited = True
-        self._client.publisher.memory.take(message)
-        self._client.publisher.add(message)
+        _enqueue_awaited(self._client, message)
         return await future
 
     async def send(
@@ -156,19 +171,9 @@ class AsyncTopic:
         wait: Wait | None = None,
     ) -> asyncio.Future[Receipt]:
         """Queues a message, and returns the future of its receipt. It waits only while 64 MiB wait for the node."""
-        publisher = self._client.publisher
-        self._client.api.require_own_loop()
-        future = AsyncReceiptFuture()
+        future: asyncio.Future[Receipt] = AsyncReceiptFuture()
         topic, linger = self._settings.single_name, self._settings.linger
-        message = prepare(topic, payload, headers, key, expires, wait, linger, future)
-        has_room = publisher.memory.take(message)
-        publisher.add(message)
-        if not has_room or is_terminating():
-            try:
-                await publisher.wait_for_room(message.topic)
-            except asyncio.CancelledError:
-                future.cancel()
-                raise
+        await _send(self._client, prepare(topic, payload, headers, key, expires, wait, linger, future))
         return future
 
     async def flush(self) -> None:
@@ -276,6 +281,25 @@ class AsyncSubscriber(Generic[Item]):
     async def change_topics(self) -> None:
         """Lets the node's subscriber of this name read these topics from now on. It is safe to call at every start."""
         await self._consumer.subscription.change_topics()
+
+
+def _enqueue_awaited(client: Client, item: Outgoing) -> None:
+    client.api.require_own_loop()
+    item.is_awaited = True
+    client.publisher.memory.take(item)
+    client.publisher.add(item)
+
+
+async def _send(client: Client, item: Outgoing) -> None:
+    client.api.require_own_loop()
+    has_room = client.publisher.memory.take(item)
+    client.publisher.add(item)
+    if not has_room or is_terminating():
+        try:
+            await client.publisher.wait_for_room(item.topic)
+        except asyncio.CancelledError:
+            item.future.cancel()
+            raise
 
 
 async def _call(function: Callable[..., object], *arguments: object) -> None:

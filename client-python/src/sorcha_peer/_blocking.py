@@ -6,6 +6,7 @@ from collections.abc import Callable, Coroutine, Generator, Iterable, Mapping
 from concurrent.futures import Future
 from contextlib import suppress
 from datetime import datetime
+from functools import partial
 from types import TracebackType
 from typing import Any, Generic, Self, TypeVar
 
@@ -14,14 +15,15 @@ from ._client import DEFAULT_PATIENCE_SECONDS, Client, TopicSettings, close_time
 from ._consumer import Consumer, Handlers
 from ._cursor import Accept, Cursor
 from ._engine import Engine
-from ._errors import PeerError, closed
-from ._models import Delivery, Gap, Message, Receipt, TransactionReceipt
+from ._errors import PeerError
+from ._models import Candidate, Delivery, Gap, Message, Receipt, TransactionReceipt
 from ._options import FailurePolicy, Shared, Wait, select
-from ._outgoing import Payload, prepare, to_bytes
+from ._outgoing import Payload, prepare, prepare_transaction
 from ._readers import Reader, Source, source_of
 from ._subscription import Start, Subscription
 from ._tables import ValueEntry, ValuesReceipt, ValueTable
-from ._threads import ReceiptFuture, SharedFuture, serve_handlers
+from ._threads import serve_handlers
+from ._validator import validate
 from ._values import TableRoutes, encode_changes, encode_snapshot
 
 T = TypeVar("T")
@@ -101,13 +103,24 @@ class Peer:
         return Values(self, TableRoutes(topic, origin))
 
     def flush(self) -> None:
-        """Does what `Topic.flush` does, for all topics."""
+        """Does what `Topic.flush` does, for all topics and for transactions."""
         self._run(lambda client: client.publisher.flush())
 
     def submit(self, transaction: Payload, *, wait: Wait | None = None) -> TransactionReceipt:
-        """Returns when the node has a plain transaction on disk. The same bytes are always safe to submit again."""
-        data = to_bytes(transaction)
-        return self._run(lambda client: client.submit(data, wait))
+        """Returns when the node has a plain transaction on disk. The same bytes are always safe to submit again.
+
+        Concurrent calls share requests, and the node stores their transactions in the order of the calls.
+        """
+        receipt: TransactionReceipt = self._engine().deliver(partial(prepare_transaction, transaction, wait))
+        return receipt
+
+    def send(self, transaction: Payload, *, wait: Wait | None = None) -> Future[TransactionReceipt]:
+        """Queues a transaction as `submit` does, but returns at once, so that many share a request.
+
+        It is like `Topic.send`, except that a transaction which the node refuses for good fails alone, and that a
+        receipt does not wait for the copies of earlier transactions.
+        """
+        return self._engine().send(partial(prepare_transaction, transaction, wait))
 
     def find(self, hash: str) -> bytes | None:
         """Returns the bytes of a transaction, or None if neither the node nor a linked peer has them."""
@@ -138,13 +151,35 @@ class Peer:
         after: Start = None,
         since: datetime | None = None,
         shared: Shared | None = None,
+        window: int | None = None,
         envelopes: bool = False,
     ) -> "Subscriber[Delivery]":
         """Does what `Topic.subscriber` does, for plain transactions. `envelopes` adds those that carry messages."""
         engine = self._engine()
         return Subscriber(
-            engine, Subscription(engine.client.api, name, None, after, since, shared, envelopes=envelopes)
+            engine, Subscription(engine.client.api, name, None, after, since, shared, window, envelopes=envelopes)
         )
+
+    def validate(self, check: Callable[[Candidate], object]) -> None:
+        """Judges, on this thread, each transaction before the node stores it, until the client is closed.
+
+        The node needs the setting `TransactionDistribution.Validate`, and the token the right `validate`. It continues
+        after restarts of the node.
+
+        Args:
+            check: Accepts a transaction by returning, and rejects it by raising `Invalid` or returning False. `TryLater`
+                gives no verdict yet. After three other exceptions, the node sets a received transaction aside for an
+                operator, and refuses a submitted one. Judge a received transaction only by its bytes, or nodes end up
+                with different transactions.
+        """
+        engine = self._engine()
+        try:
+            serve_handlers(
+                engine.loop, lambda call: validate(engine.client.api, lambda batch: call(batch.judge_blocking, check))
+            )
+        except PeerError as error:
+            if error.code != "CLOSED":
+                raise
 
     def request(self, method: str, path: str, json: object = None) -> Any:
         """Calls any other JSON route, such as `request("GET", "/health")`. Only a GET is retried."""
@@ -189,16 +224,11 @@ class Topic:
                 seconds, such as `time.time() + 600`. If you publish again with the same key, repeat it unchanged.
             wait: Waits for other nodes too. Check `reached` in the receipt.
         """
-        engine = self._peer._engine()
-        engine.loop.require_other_thread()
-        future: Future[Receipt] = SharedFuture()
-        message = prepare(self._settings.single_name, payload, headers, key, expires, wait, 0, future)
-        message.is_awaited = True
-        engine.enqueue(message, future)
-        try:
-            return future.result()
-        finally:
-            future.cancel()
+        topic = self._settings.single_name
+        receipt: Receipt = self._peer._engine().deliver(
+            partial(prepare, topic, payload, headers, key, expires, wait, 0)
+        )
+        return receipt
 
     def send(
         self,
@@ -214,17 +244,8 @@ class Topic:
         It blocks only while 64 MiB wait for the node. If a message fails, those behind it in the topic fail with
         `not_sent`. The future's callbacks run in order on a thread of their own, and may block or publish.
         """
-        engine = self._peer._engine()
-        publisher, topic = engine.client.publisher, self._settings.single_name
-        future = ReceiptFuture(engine.loop, engine.callbacks)
-        message = prepare(topic, payload, headers, key, expires, wait, self._settings.linger, future)
-        if not engine.enqueue(message, future):
-            engine.loop.run(lambda: publisher.wait_for_room(topic))
-        # Closing makes room by failing the messages, which must not let their sender go on.
-        if publisher.is_closed and (not future.done() or future.exception()):
-            raise closed()
-        engine.callbacks.wait_for_room()
-        return future
+        topic, linger = self._settings.single_name, self._settings.linger
+        return self._peer._engine().send(partial(prepare, topic, payload, headers, key, expires, wait, linger))
 
     def flush(self) -> None:
         """Waits for all messages of `send`, without lingering. Raises the first failure since the previous flush."""
@@ -277,7 +298,8 @@ class Topic:
             after: A cursor after which a new name starts, or `"newest"`. By default it starts with the oldest message.
             since: Starts a new name at the first message that reached the node at this time.
             shared: Shares the work with the other consumers of this name.
-            window: How many messages may be unacknowledged, from the default of 256 to 16,384.
+            window: Fixes how many messages may be unacknowledged, from 256 to 16,384. By default it is 256, plus as
+                many as were acknowledged in the last second. A crash repeats at most that many.
             count_excess_rejections: Lets the node only count the rejections beyond an origin's share, without a copy,
                 so that one origin cannot stop this subscriber.
         """

@@ -8,9 +8,8 @@ from typing import Any
 from ._access import Finder
 from ._api import Api, unless
 from ._consumer import Consumer
-from ._errors import PeerError, bad_response
+from ._errors import PeerError
 from ._feed import find_transaction
-from ._models import TransactionReceipt
 from ._options import TOPIC_NAME, Selection, Wait, bad_topic, require_range, wait_query
 from ._publisher import Publisher
 from ._sigterm import handle_sigterm
@@ -33,14 +32,6 @@ class Client:
         self.publisher = Publisher(self.api)
         self.consumers: set[Consumer] = set()
         self._closing: asyncio.Task[None] | None = None
-
-    async def submit(self, data: bytes, wait: Wait | None) -> TransactionReceipt:
-        response = await self.api.retry(lambda: self.api.json("POST", f"/transactions{wait_query(wait)}", data))
-        try:
-            reached, nodes = response.get("reached"), tuple(response.get("nodes", ()))
-            return TransactionReceipt(response["hash"], response["sequence"], response["already"], reached, nodes)
-        except (AttributeError, KeyError, TypeError):
-            raise bad_response("the response has no receipt") from None
 
     async def find(self, hash: str) -> bytes | None:
         return await find_transaction(self.api, _checked_hash(hash))

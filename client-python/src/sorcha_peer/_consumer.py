@@ -5,26 +5,25 @@ import inspect
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import islice, takewhile
 from typing import Any
 
 from ._acknowledgements import Acknowledgements
 from ._api import log, pause_after, unless
-from ._errors import PeerError, Reject
+from ._errors import PeerError, Reject, shortened
 from ._feed import Feed, Row
 from ._models import Delivery, Gap, Message, is_expired
 from ._options import FailurePolicy, retry_delay
 from ._subscription import Subscription
 
 _CLOSE_TIMEOUT_SECONDS = 10
-# The node accepts no longer reason, in UTF-16 code units.
-_MAX_REASON_LENGTH = 200
 # A shared subscriber has no more unacknowledged items than this.
 _MAX_FAILURES = 4096
 # Handlers that never await would otherwise keep the event loop from sending acknowledgements.
 _MAX_BUSY_SECONDS = 0.002
-# A change of threads can take milliseconds, so blocking code gets a run of messages at a time.
-_MAX_RUN_MESSAGES = 1024
+# A change of threads can take milliseconds, and each step costs time, so a handler gets a run of items at a time.
+_MAX_RUN_ITEMS = 1024
 _MAX_RUN_SECONDS = 0.05
 
 
@@ -77,7 +76,7 @@ class Consumer:
         """The consumer is a member of `connected` for as long as it needs to be closed."""
         self.subscription = subscription
         self.is_interrupted = False
-        """Ends a run of messages. Any thread may set this before it asks for `stop`."""
+        """Ends a run of items. Any thread may set this before it asks for `stop`."""
         self._connected = connected
         self._acknowledgements = Acknowledgements(subscription, self._end_with)
         self._feed: Feed | None = None
@@ -197,7 +196,7 @@ class Consumer:
                 busy_until = time.monotonic() + _MAX_BUSY_SECONDS
             self._require_current(feed)
             row = self._next(feed)
-            if isinstance(row, Row) and handlers.is_blocking and self._is_ordinary(row):
+            if isinstance(row, Row) and self._is_ordinary(feed, row):
                 await self._deliver_run(feed, handlers)
             elif isinstance(row, Row):
                 await self._deliver(feed, row, handlers)
@@ -237,41 +236,75 @@ class Consumer:
             for row in outdated:
                 feed.remove(row)
 
-    def _is_ordinary(self, row: Row) -> bool:
+    def _is_ordinary(self, feed: Feed, row: Row) -> bool:
         """Returns whether a row needs nothing but a call of the handler."""
         item = row.item
-        if self.subscription.shared or not isinstance(item, Message) or row.id in self._failures:
+        if self.subscription.shared or item.gap or row.id in self._failures:
             return False
-        is_plain = item.order == "next" and item.key_status != "retired"
-        return is_plain and not item.gap and not item.missing and not is_expired(item)
+        if not isinstance(item, Message):
+            return feed.fill(row)
+        return item.order == "next" and item.key_status != "retired" and not item.missing and not is_expired(item)
 
     async def _deliver_run(self, feed: Feed, handlers: Handlers) -> None:
-        rows = list(takewhile(self._is_ordinary, islice(feed.rows.values(), _MAX_RUN_MESSAGES)))
+        candidates = islice(feed.rows.values(), 1 if feed.end else _MAX_RUN_ITEMS)
+        rows = list(takewhile(partial(self._is_ordinary, feed), candidates))
         handled: list[Row] = []
+        acknowledged = 0
+        is_overdue = False
 
-        def handle_rows() -> object:
-            end = time.monotonic() + _MAX_RUN_SECONDS
+        def must_end() -> bool:
+            return self.is_interrupted or self._is_stopping or feed.end is not None or is_overdue
+
+        def handle_blocking() -> object:
             for row in rows:
                 if is_expired(row.item):
                     break
                 if inspect.iscoroutine(result := handlers.on_item(row.item)):
                     return result
                 handled.append(row)
-                if self.is_interrupted or self._is_stopping or feed.end or time.monotonic() > end:
+                if must_end():
                     break
             return None
 
-        self._reconnects = 0
-        error = None
-        try:
-            await self._call(handlers, handle_rows)
-        except _ApplicationError as failed:
-            error = failed.error
-        finally:
-            for row in handled.copy():
+        async def handle_on_loop() -> None:
+            busy_until = time.monotonic() + _MAX_BUSY_SECONDS
+            for row in rows:
+                if is_expired(row.item):
+                    break
+                if (result := handlers.on_item(row.item)) is not None and inspect.isawaitable(result):
+                    await result
+                handled.append(row)
+                if time.monotonic() > busy_until:
+                    acknowledge_handled()
+                    await asyncio.sleep(0)
+                    busy_until = time.monotonic() + _MAX_BUSY_SECONDS
+                if must_end():
+                    break
+
+        def acknowledge_handled() -> None:
+            nonlocal acknowledged
+            for row in handled[acknowledged:]:
+                acknowledged += 1
                 self._consecutive_rejections = 0
                 if not _was_moved(feed):
                     self._acknowledge(feed, row)
+
+        def on_overdue() -> None:
+            """Ends the run after the present item, which thereby becomes the oldest that the node waits for."""
+            nonlocal is_overdue
+            is_overdue = True
+            acknowledge_handled()
+
+        self._reconnects = 0
+        error = None
+        timer = asyncio.get_running_loop().call_later(_MAX_RUN_SECONDS, on_overdue)
+        try:
+            await self._call(handlers, handle_blocking if handlers.is_blocking else handle_on_loop)
+        except _ApplicationError as failed:
+            error = failed.error
+        finally:
+            timer.cancel()
+            acknowledge_handled()
         if error and not _was_moved(feed):
             row = rows[len(handled)]
             await self._conclude(feed, row, await self._follow_policy(row, row.item, error, handlers))
@@ -421,5 +454,4 @@ def _was_moved(feed: Feed) -> bool:
 
 
 def _reason(error: Exception) -> str:
-    text = str(error) or type(error).__name__
-    return text.encode("utf-16-le", "replace")[: 2 * _MAX_REASON_LENGTH].decode("utf-16-le", "ignore")
+    return shortened(str(error) or type(error).__name__)

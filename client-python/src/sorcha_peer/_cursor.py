@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import AsyncGenerator, Iterable
 from dataclasses import replace
-from itertools import islice
+from itertools import islice, takewhile
 from typing import Any, Literal
 
 from ._api import Api, log
@@ -14,7 +14,7 @@ from ._options import Selection
 
 Accept = Literal["expired", "retired"]
 
-_MAX_RUN_MESSAGES = 1024
+_MAX_RUN_ITEMS = 1024
 
 
 class Cursor:
@@ -83,17 +83,17 @@ class Cursor:
         return await Feed.open(self._api, self._selection, query)
 
     async def _take(self, feed: Feed) -> list[Any]:
-        # Messages are in memory already, whereas transactions must be loaded.
-        rows = list(islice(feed.rows.values(), _MAX_RUN_MESSAGES if self._selection else 1))
+        first, *others = islice(feed.rows.values(), _MAX_RUN_ITEMS)
+        loaded = [(first, await feed.load(first))]
+        loaded += [(row, row.item) for row in takewhile(feed.fill, others)]
         items: list[Any] = []
-        for row in rows:
-            item = await feed.load(row)
+        for row, item in loaded:
             feed.remove(row)
             if row.withheld and isinstance(item, Message):
                 self._note_withheld(item, row.withheld)
             else:
                 items += (*self._unreported(item.gap), item)
-        self._after, self._after_id = rows[-1].sequence, rows[-1].id
+            self._after, self._after_id = row.sequence, row.id
         return items
 
     def _unreported(self, gap: Gap | None) -> list[Gap]:

@@ -2,20 +2,22 @@
 
 import os
 import time
+from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
-from typing import NoReturn
+from typing import Any, NoReturn, TypeVar
 
 from ._access import Finder
 from ._api import log
 from ._client import INTERRUPTED_CLOSE_SECONDS, Client
 from ._errors import PeerError, closed
 from ._exit import at_exit, forget, why_unguarded
-from ._models import Receipt
 from ._outgoing import Outgoing
 from ._sigterm import Flush, at_sigterm, forget_sigterm, is_terminating
-from ._threads import CallbackThread, LoopThread
+from ._threads import CallbackThread, LoopThread, ReceiptFuture, SharedFuture
+
+T = TypeVar("T")
 
 
 class Engine:
@@ -45,8 +47,33 @@ class Engine:
             new.close(0)
         return heir
 
-    def enqueue(self, message: Outgoing, future: Future[Receipt]) -> bool:
-        """Returns whether there certainly is room for more. The engine must come from `in_this_process`."""
+    def deliver(self, prepare: Callable[[Future[T]], Outgoing]) -> T:
+        """Queues an item, and returns its receipt. The engine must come from `in_this_process`."""
+        self.loop.require_other_thread()
+        future: Future[T] = SharedFuture()
+        item = prepare(future)
+        item.is_awaited = True
+        self._enqueue(item, future)
+        try:
+            return future.result()
+        finally:
+            future.cancel()
+
+    def send(self, prepare: Callable[[Future[T]], Outgoing]) -> Future[T]:
+        """Queues an item, and waits only for room. The engine must come from `in_this_process`."""
+        publisher = self.client.publisher
+        future: Future[T] = ReceiptFuture(self.loop, self.callbacks)
+        item = prepare(future)
+        if not self._enqueue(item, future):
+            self.loop.run(lambda: publisher.wait_for_room(item.topic))
+        # Closing makes room by failing the items, which must not let their sender go on.
+        if publisher.is_closed and (not future.done() or future.exception()):
+            raise closed()
+        self.callbacks.wait_for_room()
+        return future
+
+    def _enqueue(self, message: Outgoing, future: Future[Any]) -> bool:
+        """Returns whether there certainly is room for more."""
         publisher = self.client.publisher
         if not message.is_awaited and not self._has_sent:
             at_sigterm(self, Flush(lambda: self.loop.start(publisher.drain).outcome, publisher.describe_losses))

@@ -5,6 +5,9 @@ from typing import Any
 
 from ._models import Gap, parse_gap
 
+# The node accepts no longer reason, in UTF-16 code units.
+_MAX_REASON_LENGTH = 200
+
 
 class PeerError(Exception):
     """A refusal by the node, or its silence."""
@@ -19,7 +22,7 @@ class PeerError(Exception):
     gap: Gap | None = None
     """What is missing, after `CURSOR_TOO_OLD` or `SUBSCRIBER_SUSPENDED`."""
     not_sent: bool = False
-    """Whether this message was not published only because an earlier one failed. The code is that message's."""
+    """Whether this message or transaction was not sent only because an earlier one failed, whose code this has."""
 
     def __init__(self, code: str, status: int, detail: str) -> None:
         super().__init__(code, status, detail)
@@ -36,8 +39,29 @@ class PeerError(Exception):
         return self.code != "CLOSED" and (self.status in (0, 408, 429) or self.status >= 500)
 
 
+class InvalidTransaction(PeerError):
+    """The node's validator has rejected a submitted transaction. The code is `INVALID`."""
+
+    @property
+    def reason(self) -> str:
+        """The validator's reason."""
+        return self.detail
+
+
+class Invalid(Exception):
+    """A validator raises this to reject a transaction. The submitter gets the first 200 characters of the reason."""
+
+
+class TryLater(Exception):
+    """A validator raises this while it cannot judge. It gets the transaction again, and later ones wait meanwhile."""
+
+
 class Reject(Exception):
     """A handler raises this, with a reason, for an item that it can never use. The node keeps it for an operator."""
+
+
+def shortened(reason: str) -> str:
+    return reason.encode("utf-16-le", "replace")[: 2 * _MAX_REASON_LENGTH].decode("utf-16-le", "ignore")
 
 
 def from_problem(problem: Any, status: int) -> PeerError:
@@ -46,7 +70,7 @@ def from_problem(problem: Any, status: int) -> PeerError:
     if isinstance(members.get("status"), int):
         status = members["status"]
     code, detail = members.get("code", f"HTTP_{status}"), members.get("detail", f"the response has status {status}")
-    error = PeerError(str(code), status, str(detail))
+    error = (InvalidTransaction if code == "INVALID" else PeerError)(str(code), status, str(detail))
     error.gap = parse_gap(members.get("gap"))
     return error
 
@@ -84,6 +108,6 @@ def cancelled() -> PeerError:
 
 def copy_of(error: PeerError, not_sent: bool = False) -> PeerError:
     """Each caller gets its own exception, because raising one changes its traceback."""
-    copy = PeerError(error.code, error.status, error.detail)
+    copy = type(error)(error.code, error.status, error.detail)
     copy.retry_after, copy.gap, copy.not_sent = error.retry_after, error.gap, not_sent
     return copy

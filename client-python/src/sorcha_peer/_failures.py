@@ -3,10 +3,11 @@
 import asyncio
 import threading
 from collections.abc import Generator
-from typing import Any
+from typing import Any, TypeVar
 
 from ._errors import PeerError
-from ._models import Receipt
+
+T = TypeVar("T")
 
 
 class Failures:
@@ -44,8 +45,8 @@ class Observable:
             failures.observe(self)
 
 
-class AsyncReceiptFuture(asyncio.Future[Receipt], Observable):
-    def result(self) -> Receipt:
+class AsyncReceiptFuture(asyncio.Future[T], Observable):
+    def result(self) -> T:
         self.observe()
         return super().result()
 
@@ -53,7 +54,7 @@ class AsyncReceiptFuture(asyncio.Future[Receipt], Observable):
         self.observe()
         return super().exception()
 
-    def __await__(self) -> Generator[Any, None, Receipt]:
+    def __await__(self) -> Generator[Any, None, T]:
         try:
             return (yield from super().__await__())
         finally:

@@ -13,22 +13,26 @@ from urllib.parse import urlencode
 import aiohttp
 
 from ._api import Api, unless
+from ._blocks import parse_block
 from ._errors import PeerError, from_body, too_old, unreachable
 from ._events import Event, EventParser
 from ._models import Delivery, Gap, Message, parse_delivery, parse_gap, parse_message
 from ._options import Selection
 
-# Reading pauses above either limit.
-_MAX_ROWS = 4096
+MAX_WINDOW = 16_384
+# Reading pauses above either limit. A whole window of small items fits, so the end of a stream is noticed at once.
+_MAX_ROWS = MAX_WINDOW
 _MAX_BYTES = 16 << 20
 # The node returns no more transactions in one batch.
 _MAX_PAGE_ROWS = 1024
-_PAGE_ENTRY = struct.Struct(">q32si")
+_PAGE_ENTRY = struct.Struct(">q32xi")
+
+_Page = dict[int, bytes | None]
 
 
 @dataclass(slots=True, eq=False)
 class Row:
-    """An item as the stream announces it: a whole message, or a transaction without its bytes."""
+    """An item as the stream announces it: a whole message, or a transaction whose bytes come later."""
 
     sequence: int
     id: str
@@ -36,12 +40,14 @@ class Row:
     rewound_at_millis: int
     announced_at: float
     """When it arrived or its timeout was restarted, by `time.monotonic()`."""
+    size: int = 0
+    """The bytes of a message."""
     withheld: str = ""
     """Why a reader with its own cursor gets only this notice of a message."""
 
 
 class Feed:
-    """Queues the announced rows, and loads the bytes of transactions on demand."""
+    """Queues the announced rows, and loads the bytes of transactions a page ahead of the reader."""
 
     def __init__(self, api: Api, response: aiohttp.ClientResponse, envelopes: bool) -> None:
         self.rows: OrderedDict[int, Row] = OrderedDict()
@@ -52,7 +58,8 @@ class Feed:
         self._envelopes = envelopes
         self._response = response
         self._queued_bytes = 0
-        self._page: dict[int, bytes | None] = {}
+        self._page: _Page = {}
+        self._next_page: tuple[int, asyncio.Task[_Page]] | None = None
         self._gap: Gap | None = None
         self._changed = asyncio.Event()
         self._has_room = asyncio.Event()
@@ -63,7 +70,8 @@ class Feed:
         """Opens a stream of the selected messages, or else of transactions."""
         query = {name: value for name, value in query.items() if value not in (None, "")} | {"gaps": "true"}
         if selection:
-            query |= {"topics": ",".join(selection.terms), "strangers": json.dumps(selection.strangers), "raw": "true"}
+            query |= {"topics": ",".join(selection.terms), "strangers": json.dumps(selection.strangers)}
+            query |= {"raw": "true", "blocks": "true"}
         path = f"/{'messages' if selection else 'transactions'}/stream?{urlencode(query)}"
         response = await api.open("GET", path, is_stream=True)
         if "Sorcha-Version" not in response.headers:
@@ -75,6 +83,7 @@ class Feed:
         self._finish(cause)
         self._reader.cancel()
         self._response.close()
+        self._drop_next_page()
 
     def take_gap(self) -> Gap | None:
         """Returns, once, a gap that follows the queued rows and that no item has reported."""
@@ -82,11 +91,14 @@ class Feed:
         return gap
 
     def put(self, row: Row) -> None:
-        self._queued_bytes += _size(row) - _size(self.rows.get(row.sequence))
+        if earlier := self.rows.get(row.sequence):
+            self._queued_bytes -= earlier.size
+        self._queued_bytes += row.size
         self.rows[row.sequence] = row
 
     def remove(self, row: Row) -> None:
-        self._queued_bytes -= _size(self.rows.pop(row.sequence, None))
+        if removed := self.rows.pop(row.sequence, None):
+            self._queued_bytes -= removed.size
         if len(self.rows) < _MAX_ROWS // 2 and self._queued_bytes < _MAX_BYTES // 2:
             self._has_room.set()
 
@@ -97,18 +109,47 @@ class Feed:
             async with asyncio.timeout(seconds):
                 await self._changed.wait()
 
+    def fill(self, row: Row) -> bool:
+        """Gives the item its bytes if that needs no request, and returns whether it has them."""
+        if isinstance(row.item, Message):
+            return True
+        if row.sequence not in self._page:
+            return False
+        # The application has not seen the item without them, and a copy would cost more than the rest of its delivery.
+        object.__setattr__(row.item, "data", self._page[row.sequence])
+        return True
+
     async def load(self, row: Row) -> Message | Delivery:
         """Returns the item with its bytes. One request also loads those of the following transactions."""
-        if isinstance(row.item, Message):
+        if not self.fill(row) and not row.item.retry:
+            await self._turn_page(row.sequence)
+        if self.fill(row):
             return row.item
-        if not row.item.retry and row.sequence not in self._page:
-            self._page = await self._load_page(row.sequence)
-        if row.sequence in self._page:
-            return replace(row.item, data=self._page[row.sequence])
         # After a suspension the log may lack the transaction, but a linked peer may still have it.
-        return replace(row.item, data=await find_transaction(self._api, row.id))
+        data: Any = await find_transaction(self._api, row.id)
+        return replace(row.item, data=data)
 
-    async def _load_page(self, first: int) -> dict[int, bytes | None]:
+    async def _turn_page(self, first: int) -> None:
+        if self._next_page and self._next_page[0] == first:
+            (_, loading), self._next_page = self._next_page, None
+            self._page = await loading
+        else:
+            self._drop_next_page()
+            self._page = await self._load_page(first)
+        last = max(self._page, default=first)
+        following = next((row for row in self.rows.values() if row.sequence > last and not row.item.retry), None)
+        if following and not self.end:
+            loading = asyncio.create_task(self._load_page(following.sequence))
+            # Otherwise asyncio logs the failure of a page that nobody needs any more.
+            loading.add_done_callback(lambda task: task.cancelled() or task.exception())
+            self._next_page = following.sequence, loading
+
+    def _drop_next_page(self) -> None:
+        if self._next_page:
+            self._next_page[1].cancel()
+        self._next_page = None
+
+    async def _load_page(self, first: int) -> _Page:
         limit = min(_MAX_PAGE_ROWS, max([first, *self.rows]) - first + 1)
         path = f"/transactions/batch?after={first - 1}&limit={limit}{'&envelopes=true' if self._envelopes else ''}"
         try:
@@ -120,10 +161,10 @@ class Feed:
                 # The node found the damage after it sent the event. A new stream reports the gap.
                 raise unreachable("the next transaction is damaged", error) from None
             return {}
-        page: dict[int, bytes | None] = {}
+        page: _Page = {}
         start = 0
         while start < len(body):
-            sequence, _, length = _PAGE_ENTRY.unpack_from(body, start)
+            sequence, length = _PAGE_ENTRY.unpack_from(body, start)
             start += _PAGE_ENTRY.size
             page[sequence] = None if length < 0 else body[start : start + length]
             start += max(0, length)
@@ -147,13 +188,13 @@ class Feed:
             self._finish("the node closed it")
 
     def _receive(self, event: Event) -> None:
-        if event.type in (b"message", b"transaction"):
-            row = _parse_row(event)
-            if row.item.gap:
-                self._gap = None
-            self.put(row)
+        if event.type in (b"message", b"block", b"transaction"):
+            for row in _parse_rows(event):
+                if row.item.gap:
+                    self._gap = None
+                self.put(row)
         elif event.type == b"withheld":
-            self.put(_parse_row(event._replace(payload=b"")))
+            self.put(_parse_rows(event._replace(payload=b""))[0])
         elif event.type == b"progress":
             self.progress = int(event.data)
         elif event.type == b"gap":
@@ -174,17 +215,14 @@ async def find_transaction(api: Api, hash: str) -> bytes | None:
     return await unless("NOT_FOUND", api.retry(lambda: api.read("GET", f"/transactions/{hash}")))
 
 
-def _parse_row(event: Event) -> Row:
+def _parse_rows(event: Event) -> list[Row]:
     members = json.loads(event.data.decode())
-    rewound_at = members.get("rewoundAt", 0)
+    rewound_at, now = members.get("rewoundAt", 0), time.monotonic()
     if event.type == b"transaction":
         delivery = parse_delivery(members)
-        return Row(delivery.sequence, delivery.hash, delivery, rewound_at, time.monotonic())
+        return [Row(delivery.sequence, delivery.hash, delivery, rewound_at, now)]
     if event.payload is None:
         raise ValueError("a message has no raw payload")
-    message = parse_message(members, event.payload)
-    return Row(message.position, message.id, message, rewound_at, time.monotonic(), members.get("withheld", ""))
-
-
-def _size(row: Row | None) -> int:
-    return len(row.item.data or b"") if row else 0
+    is_block, withheld = event.type == b"block", members.get("withheld", "")
+    messages = parse_block(members, event.payload) if is_block else [parse_message(members, event.payload)]
+    return [Row(each.position, each.id, each, rewound_at, now, len(each.data), withheld) for each in messages]

@@ -21,6 +21,16 @@ class Gap:
 
 
 @dataclass(frozen=True, slots=True)
+class Candidate:
+    """A transaction that the node stores only if its validator accepts it."""
+
+    data: bytes
+    hash: str = ""
+    source: Literal["submitted", "received"] = "received"
+    """`submitted` if an application has submitted it to this node. A received transaction may be old."""
+
+
+@dataclass(frozen=True, slots=True)
 class Origin:
     """The node that signed a message."""
 

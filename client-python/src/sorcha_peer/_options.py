@@ -35,7 +35,7 @@ class Wait:
 
     @classmethod
     def custody(cls, seconds: int = 20) -> Self:
-        """Waits for three nodes, or for all nodes of a smaller network."""
+        """Waits for three nodes, or two if there is no third. One is never enough."""
         return cls(None, seconds)
 
 

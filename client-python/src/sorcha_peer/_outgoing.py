@@ -1,4 +1,4 @@
-"""A message on its way to the node."""
+"""A message or transaction on its way to the node."""
 
 import asyncio
 import concurrent.futures
@@ -6,12 +6,16 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Any
 
 from ._errors import PeerError
-from ._models import Receipt
 from ._options import Wait, wait_query
 
 Payload = bytes | bytearray | memoryview | str
+AnyFuture = asyncio.Future[Any] | concurrent.futures.Future[Any]
+
+TRANSACTIONS = ""
+"""Stands for the topic of plain transactions."""
 
 _HEADER_NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,63}")
 _NOT_TEXT = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
@@ -21,6 +25,7 @@ _MAX_HEADER_BYTES = 2048
 # What a message adds to a request at most, besides its topic, key, headers and payload.
 _OVERHEAD_BYTES = 128
 _DEADLINE_BYTES = 11
+_LENGTH_BYTES = 4
 # These are in the years 1973 and 5138. A smaller number is surely a duration, and a larger one counts milliseconds.
 _MIN_DEADLINE_SECONDS = 10**8
 _MAX_DEADLINE_SECONDS = 10**11
@@ -38,10 +43,12 @@ class Outgoing:
     size: int
     """An upper bound for its bytes in a bulk request."""
     linger: float
-    future: asyncio.Future[Receipt] | concurrent.futures.Future[Receipt]
+    future: AnyFuture
     is_awaited: bool = False
     """Whether its caller is sure to see a failure."""
     serial: int = 0
+    is_new: bool = False
+    """Whether the node has stored this transaction for a request that has left out its wait."""
 
 
 def prepare(
@@ -52,7 +59,7 @@ def prepare(
     expires: float | datetime | None,
     wait: Wait | None,
     linger: float,
-    future: asyncio.Future[Receipt] | concurrent.futures.Future[Receipt],
+    future: AnyFuture,
 ) -> Outgoing:
     """Checks and copies a message. If the node had to refuse it, the others in the same request would fail too."""
     if key is not None and not (isinstance(key, str) and _KEY.fullmatch(key)):
@@ -65,6 +72,11 @@ def prepare(
         deadline = _deadline_millis(expires)
         size += _DEADLINE_BYTES
     return Outgoing(topic, data, copied, key, deadline, wait_query(wait), size, linger, future)
+
+
+def prepare_transaction(transaction: Payload, wait: Wait | None, future: AnyFuture) -> Outgoing:
+    data = to_bytes(transaction)
+    return Outgoing(TRANSACTIONS, data, {}, None, None, wait_query(wait), _LENGTH_BYTES + len(data), 0, future)
 
 
 def to_bytes(payload: Payload) -> bytes:

@@ -1,17 +1,17 @@
-"""The requests that publish messages. docs/reference/messages.md describes the bulk format."""
+"""The requests that publish messages. design/client-protocol.md describes the bulk format."""
 
 import json
 import struct
-from collections.abc import AsyncGenerator, Sequence
+from collections.abc import AsyncGenerator, Callable, Sequence
 from contextlib import aclosing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 from urllib.parse import quote
 
 from ._api import Api, parse_retry_after
 from ._errors import PeerError, bad_response, from_problem
 from ._models import Receipt
-from ._topic_queue import Batch
+from ._topic_queue import TopicBatch
 
 _COUNT = struct.Struct(">H").pack
 _LENGTH = struct.Struct(">I").pack
@@ -30,7 +30,34 @@ class Outcome:
     refusal: PeerError | None = None
 
 
-async def post_bulk(api: Api, batches: Sequence[Batch], query: str) -> AsyncGenerator[list[Outcome], None]:
+async def publish(
+    api: Api, batches: Sequence[TopicBatch], on_stored: Callable[[], None], is_bulk: bool
+) -> list[PeerError | None]:
+    """Makes one attempt, keeps the receipts in the batches, and returns the failure of each."""
+    post = _post_bulk if is_bulk else _post_single
+    outcomes: list[Outcome] = []
+    async with aclosing(post(api, batches, batches[0].query)) as responses:
+        async for outcomes in responses:
+            for batch, outcome in zip(batches, outcomes):
+                batch.has_response = True
+                _store_receipts(batch, outcome.receipts)
+            on_stored()
+    for batch, outcome in zip(batches, outcomes):
+        batch.final_receipts = max(batch.final_receipts, len(outcome.receipts))
+    return [outcome.refusal for outcome in outcomes]
+
+
+def _store_receipts(batch: TopicBatch, latest: list[Receipt]) -> None:
+    for index in range(batch.final_receipts, min(len(latest), len(batch.receipts))):
+        # Asking for copies again does not make a message a repetition.
+        already = batch.receipts[index].already
+        batch.receipts[index] = (
+            latest[index] if latest[index].already == already else replace(latest[index], already=already)
+        )
+    batch.receipts += latest[len(batch.receipts) :]
+
+
+async def _post_bulk(api: Api, batches: Sequence[TopicBatch], query: str) -> AsyncGenerator[list[Outcome], None]:
     """Yields the outcomes of batches of different topics after the fsync, and again after a wait for copies."""
     lines_left = 2 if query else 1
     partial = b""
@@ -47,7 +74,7 @@ async def post_bulk(api: Api, batches: Sequence[Batch], query: str) -> AsyncGene
         raise bad_response("the response is incomplete")
 
 
-async def post_single(api: Api, batches: Sequence[Batch], query: str) -> AsyncGenerator[list[Outcome], None]:
+async def _post_single(api: Api, batches: Sequence[TopicBatch], query: str) -> AsyncGenerator[list[Outcome], None]:
     """Publishes one message that is too large for a bulk request."""
     group = batches[0].groups[0]
     message = group.messages[0]
@@ -63,7 +90,7 @@ async def post_single(api: Api, batches: Sequence[Batch], query: str) -> AsyncGe
     yield [Outcome(receipts)]
 
 
-def _encode(batches: Sequence[Batch]) -> bytes:
+def _encode(batches: Sequence[TopicBatch]) -> bytes:
     parts: list[bytes] = []
     for batch in batches:
         parts += (_text(batch.queue.topic), _COUNT(len(batch.groups)))
@@ -85,15 +112,15 @@ def _text(text: str) -> bytes:
     return _COUNT(len(encoded)) + encoded
 
 
-def _parse_outcomes(line: bytes, batches: Sequence[Batch]) -> list[Outcome]:
+def _parse_outcomes(line: bytes, batches: Sequence[TopicBatch]) -> list[Outcome]:
     outcomes = []
     try:
         for batch, topic in zip(batches, json.loads(line)["topics"], strict=True):
             runs = topic.get("published", ())
-            if sum(run["count"] for run in runs) > len(batch.messages):
+            if sum(run["count"] for run in runs) > len(batch.items):
                 raise ValueError("more receipts than messages")
             receipts = [receipt for run in runs for receipt in _parse_receipts(run, run["count"])]
-            is_complete = len(receipts) == len(batch.messages)
+            is_complete = len(receipts) == len(batch.items)
             outcomes.append(Outcome(receipts, None if is_complete else _parse_refusal(topic)))
     except (AttributeError, KeyError, TypeError, ValueError):
         raise bad_response("the response does not match the request") from None

@@ -1,12 +1,12 @@
-"""Combines the messages of all topics into requests, and repeats those that fail."""
+"""Combines transactions, and the messages of all topics, into requests, and repeats those that fail."""
 
 import asyncio
 import concurrent.futures
 import threading
 from collections import Counter
-from collections.abc import AsyncGenerator, Coroutine
-from contextlib import aclosing, suppress
-from dataclasses import dataclass, field, replace
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine
+from contextlib import suppress
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
@@ -15,13 +15,16 @@ from ._errors import PeerError, cancelled, closed, copy_of
 from ._exit import at_exit, forget
 from ._failures import Failures, Observable
 from ._loop import Loop
-from ._models import Receipt
-from ._outgoing import Outgoing
-from ._publish_routes import Outcome, post_bulk, post_single
+from ._models import Receipt, TransactionReceipt
+from ._outgoing import TRANSACTIONS, Outgoing
+from ._publish_routes import publish
+from ._queue import Batch, Queue
 from ._sigterm import Flush, at_sigterm, forget_sigterm, is_terminating
-from ._topic_queue import Batch, TopicQueue
+from ._submit_routes import submit
+from ._topic_queue import TopicQueue
+from ._transaction_queue import TransactionQueue
 
-# A larger message goes by itself, to the route of its topic.
+# A larger item goes by itself.
 _MAX_BULK_BYTES = 512 << 10
 _MAX_BULK_TOPICS = 256
 # These apply to the bulk requests with the same wait, so that a long wait holds up no other.
@@ -43,7 +46,7 @@ _UNCLOSED = "ended before the client was closed: call close, or use a with block
 
 
 class Memory:
-    """Counts the bytes of the messages that have no outcome yet.
+    """Counts the bytes of the items that have no outcome yet.
 
     Any thread may call `take`. The other methods are the event loop's, which never waits for the lock, because a signal
     handler may wait for the loop while its thread holds that.
@@ -78,7 +81,9 @@ class Memory:
 @dataclass(slots=True, eq=False)
 class _Request:
     query: str
-    is_bulk: bool
+    post: Callable[[Api, Any, Callable[[], None]], Awaitable[list[PeerError | None]]]
+    """Makes one attempt of some batches, reports when the node has stored items, and returns each one's failure."""
+    patience: float
     batches: list[Batch] = field(default_factory=list)
     size: int = 0
     is_stored: bool = False
@@ -87,16 +92,16 @@ class _Request:
 class Publisher:
     """A request takes what has gathered in all topics that are ready and have the same wait.
 
-    After a failure, each topic repeats its own batch with the same keys. Except for `memory` and `is_closed`, only
-    the event loop's thread may use this.
+    Transactions count as one more topic, which has requests of its own. After a failure, each topic repeats its own
+    batch. Except for `memory` and `is_closed`, only the event loop's thread may use this.
     """
 
     def __init__(self, api: Api) -> None:
         self.memory = Memory()
         self._api = api
-        self._queues: dict[str, TopicQueue] = {}
+        self._queues: dict[str, Queue[Any]] = {}
         # The queues that may have something to send, the longest waiting first.
-        self._offered: dict[TopicQueue, None] = {}
+        self._offered: dict[Queue[Any], None] = {}
         self._bulk_requests: set[_Request] = set()
         self._tasks: set[asyncio.Task[Any]] = set()
         # The failures of each topic that no caller was sure to see, until a flush raises the first.
@@ -111,7 +116,7 @@ class Publisher:
         self.is_closed = False
 
     def add(self, message: Outgoing) -> None:
-        """Queues a message for which `memory.take` was called."""
+        """Queues a message or transaction for which `memory.take` was called."""
         self.memory.assign(message)
         if self.is_closed:
             self._settle(message, closed())
@@ -120,7 +125,10 @@ class Publisher:
             self._guard()
         queue = self._queues.get(message.topic)
         if queue is None:
-            queue = self._queues[message.topic] = TopicQueue(message.topic, self._settle)
+            topic, settle = message.topic, self._settle
+            queue = self._queues[topic] = (
+                TransactionQueue(settle) if topic == TRANSACTIONS else TopicQueue(topic, settle)
+            )
         self._serial += 1
         message.serial = self._serial
         queue.add(message, self._stop_lingering)
@@ -143,7 +151,7 @@ class Publisher:
         for queue in queues:
             self._stop_lingering(queue)
         for queue in queues:
-            while (oldest := queue.oldest()) and oldest.serial <= last:
+            while (oldest := queue.oldest_serial()) and oldest <= last:
                 await self._progress.wait()
 
     async def flush(self, topic: str | None = None) -> None:
@@ -160,14 +168,14 @@ class Publisher:
         all_failures, self._failures = self._failures, {}
         for topic, failures in all_failures.items():
             if failures.unseen:
-                failures.first.add_note(f"{failures.unseen} messages in {topic} have failed, and nobody has noticed")
+                failures.first.add_note(f"{failures.unseen} {_items_of(topic)} have failed, and nobody has noticed")
                 return failures.first
         return None
 
     def describe_losses(self) -> list[str]:
         """Another thread calls this when the process ends."""
         losses = [
-            f"{failures.unseen} messages in {topic} have failed: {str(failures.first)!r}"
+            f"{failures.unseen} {_items_of(topic)} have failed: {str(failures.first)!r}"
             for topic, failures in list(self._failures.items())
             if failures.unseen
         ]
@@ -221,7 +229,7 @@ class Publisher:
             log.warning("%s, because %s", _describe_unsent(counts), reason)
             self._logged = dict.fromkeys(counts, "CLOSED")
 
-    def _settle(self, message: Outgoing, outcome: Receipt | PeerError | None) -> None:
+    def _settle(self, message: Outgoing, outcome: Receipt | TransactionReceipt | PeerError | None) -> None:
         self.memory.release(message)
         try:
             if isinstance(outcome, PeerError):
@@ -239,7 +247,8 @@ class Publisher:
         if message.is_awaited or message.future.cancelled():
             return
         if self._logged.get(message.topic) != error.code:
-            log.warning("publishing in %s failed: %r", message.topic, str(error))
+            action = "submitting a transaction" if message.topic == TRANSACTIONS else f"publishing in {message.topic}"
+            log.warning("%s failed: %r", action, str(error))
             self._logged[message.topic] = error.code
             if len(self._logged) > _MAX_FAILED_TOPICS:
                 del self._logged[next(iter(self._logged))]
@@ -252,11 +261,11 @@ class Publisher:
         self._progress.set()
         self._progress.clear()
 
-    def _stop_lingering(self, queue: TopicQueue) -> None:
+    def _stop_lingering(self, queue: Queue[Any]) -> None:
         queue.stop_lingering()
         self._offer(queue)
 
-    def _offer(self, queue: TopicQueue) -> None:
+    def _offer(self, queue: Queue[Any]) -> None:
         self._offered[queue] = None
         self._schedule()
 
@@ -270,14 +279,13 @@ class Publisher:
         self._is_scheduled = False
         requests: list[_Request] = []
         for queue in list(self._offered):
-            if first := queue.next():
-                request = self._find_request(first, requests)
-                if request is None:
-                    continue
+            while (first := queue.next()) and (request := self._find_request(first, requests)):
                 batch = queue.take(self._max_request_bytes - request.size)
                 request.batches.append(batch)
-                request.size += batch.size
-            elif queue.oldest() is None and self._queues.get(queue.topic) is queue:
+                request.size += sum(item.size for item in batch.items)
+            if first:
+                continue
+            if queue.oldest_serial() is None and self._queues.get(queue.topic) is queue:
                 del self._queues[queue.topic]
                 if not self._queues:
                     self._unguard()
@@ -291,8 +299,13 @@ class Publisher:
 
     def _find_request(self, message: Outgoing, unsent: list[_Request]) -> _Request | None:
         """Finds an unsent request with room for a message, or adds one unless too many are open."""
-        request = _Request(message.query, is_bulk=message.size <= self._max_request_bytes)
-        if request.is_bulk:
+        if message.topic == TRANSACTIONS:
+            unsent.append(_Request(message.query, submit, self._api.patience))
+            return unsent[-1]
+        is_bulk = message.size <= self._max_request_bytes
+        patience = min(self._api.patience, _MAX_PATIENCE_SECONDS)
+        request = _Request(message.query, partial(publish, is_bulk=is_bulk), patience)
+        if is_bulk:
             alike = [each for each in self._bulk_requests if each.query == message.query]
             for each in alike:
                 has_room = len(each.batches) < _MAX_BULK_TOPICS and each.size + message.size <= self._max_request_bytes
@@ -323,20 +336,14 @@ class Publisher:
 
     async def _attempt(self, request: _Request, batches: list[Batch]) -> list[PeerError | None]:
         """Returns the failure of each batch."""
-        post = post_bulk if request.is_bulk else post_single
-        failures: list[PeerError | None]
-        outcomes: list[Outcome] = []
+
+        def on_stored() -> None:
+            request.is_stored = True
+            for batch in batches:
+                self._offer(batch.queue)
+
         try:
-            async with aclosing(post(self._api, batches, request.query)) as responses:
-                async for outcomes in responses:
-                    request.is_stored = True
-                    for batch, outcome in zip(batches, outcomes):
-                        batch.has_response = True
-                        _store_receipts(batch, outcome.receipts)
-                        self._offer(batch.queue)
-            for batch, outcome in zip(batches, outcomes):
-                batch.final_receipts = max(batch.final_receipts, len(outcome.receipts))
-            failures = [outcome.refusal for outcome in outcomes]
+            failures = await request.post(self._api, batches, on_stored)
         except PeerError as error:
             failures = [copy_of(error) for _ in batches]
         for batch, failure in zip(batches, failures):
@@ -357,15 +364,11 @@ class Publisher:
                 raise failure
 
         try:
-            await self._api.retry(attempt, min(self._api.patience, _MAX_PATIENCE_SECONDS))
+            await self._api.retry(attempt, request.patience)
             batch.queue.end(batch, None)
         except PeerError as error:
-            if batch.has_response:
-                is_divisible = len(batch.first_without_receipt()) > 1
-            else:
-                is_divisible = len(request.batches) > 1 or len(batch.messages) > 1
-            if error.status == 413 and is_divisible and batch.final_receipts == len(batch.receipts):
-                # Smaller requests show which message is too large, if any is.
+            if error.status == 413 and batch.is_divisible(len(request.batches) > 1):
+                # Smaller requests show which item is too large, if any is.
                 self._max_request_bytes = min(self._max_request_bytes, request.size // 2)
                 batch.queue.end(batch, None)
             else:
@@ -379,16 +382,13 @@ class Publisher:
         self._offer(batch.queue)
 
 
+def _items_of(topic: str) -> str:
+    return "transactions" if topic == TRANSACTIONS else f"messages in {topic}"
+
+
 def _describe_unsent(counts: dict[str, int]) -> str:
-    topics = ", ".join(list(counts)[:_MAX_NAMED_TOPICS]) + (" and others" if len(counts) > _MAX_NAMED_TOPICS else "")
-    return f"{sum(counts.values())} messages in {topics} may be unpublished" if counts else ""
-
-
-def _store_receipts(batch: Batch, latest: list[Receipt]) -> None:
-    for index in range(batch.final_receipts, min(len(latest), len(batch.receipts))):
-        # Asking for copies again does not make a message a repetition.
-        already = batch.receipts[index].already
-        batch.receipts[index] = (
-            latest[index] if latest[index].already == already else replace(latest[index], already=already)
-        )
-    batch.receipts += latest[len(batch.receipts) :]
+    topics = [topic for topic in counts if topic != TRANSACTIONS]
+    names = ", ".join(topics[:_MAX_NAMED_TOPICS]) + (" and others" if len(topics) > _MAX_NAMED_TOPICS else "")
+    parts = [f"{counts[TRANSACTIONS]} transactions"] if TRANSACTIONS in counts else []
+    parts += [f"{sum(counts[topic] for topic in topics)} messages in {names}"] if topics else []
+    return f"{' and '.join(parts)} may be unpublished" if parts else ""

@@ -11,7 +11,7 @@ from typing import Any, Literal
 
 from ._api import Api, unless
 from ._errors import PeerError
-from ._feed import Feed, Row
+from ._feed import MAX_WINDOW, Feed, Row
 from ._models import Gap
 from ._options import Selection, Shared, require_range
 
@@ -41,7 +41,7 @@ class Subscription:
         if isinstance(self.after, str) and self.after != "newest":
             raise ValueError(f"after: {self.after!r} (expected: a cursor, or 'newest')")
         if self.window is not None:
-            require_range("window", self.window, 256, 16_384)
+            require_range("window", self.window, 256, MAX_WINDOW)
 
     async def open(self, is_first: bool, accept: list[str]) -> Feed:
         if not is_first and not isinstance(self.after, int):
@@ -56,7 +56,7 @@ class Subscription:
         if self.shared:
             query |= {"shared": "true", "prefetch": self.shared.prefetch, "ackSeconds": self.shared.ack_seconds}
         else:
-            query["window"] = self.window
+            query |= {"window": self.window} if self.window else {"autoWindow": "true"}
         return await Feed.open(self.api, self.selection, query)
 
     async def acknowledge(self, sequences: list[int], rewound_at_millis: int) -> None:
@@ -69,9 +69,7 @@ class Subscription:
         """Lets the node keep an item, with a verdict if it is a transaction and the token may give one."""
         try:
             verdict = {"hash": row.id, "accepted": False, "reason": reason}
-            if self.selection or not await unless(
-                "MISSING_RIGHT", self._post_until_done("verdicts?gaveUp=true", verdict)
-            ):
+            if self.selection or not await unless("MISSING_RIGHT", self._post_until_done("verdicts", verdict)):
                 action = "rejections?countExcess=true" if self.count_excess_rejections else "rejections"
                 await self._post_until_done(action, {"position": row.sequence, "reason": reason})
         except PeerError as error:

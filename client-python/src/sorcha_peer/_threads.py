@@ -22,7 +22,6 @@ from ._api import log
 from ._errors import PeerError, closed, copy_of
 from ._failures import Observable
 from ._loop import Loop
-from ._models import Receipt
 
 T = TypeVar("T")
 
@@ -342,7 +341,7 @@ def _handle(record: logging.LogRecord) -> None:
             logging.lastResort.handle(record)
 
 
-class ReceiptFuture(SharedFuture[Receipt], Observable):
+class ReceiptFuture(SharedFuture[T], Observable):
     """A future whose callbacks run on a `CallbackThread`, and that refuses a wait which could never end."""
 
     _has_told_waiters = False
@@ -352,7 +351,7 @@ class ReceiptFuture(SharedFuture[Receipt], Observable):
         self._loop_thread = loop
         self._callback_thread = callbacks
 
-    def add_done_callback(self, fn: Callable[[concurrent.futures.Future[Receipt]], object]) -> None:
+    def add_done_callback(self, fn: Callable[[concurrent.futures.Future[T]], object]) -> None:
         self._loop_thread.require_not_inherited()
         super().add_done_callback(lambda future: self._callback_thread.add(partial(fn, future)))
 
@@ -366,7 +365,7 @@ class ReceiptFuture(SharedFuture[Receipt], Observable):
                 self.set_running_or_notify_cancel()
         return True
 
-    def result(self, timeout: float | None = None) -> Receipt:
+    def result(self, timeout: float | None = None) -> T:
         if not self.done():
             self._loop_thread.require_other_thread()
         try:

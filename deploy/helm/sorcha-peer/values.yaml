@@ -1,4 +1,4 @@
-# Values of the chart. docs/operate/clusters.md explains how to use it.
+# Values of the chart. docs/operate/deploy.md explains how to use it.
 
 # Each node has its own key and disk. Peers find each other through the first three.
 replicas: 3

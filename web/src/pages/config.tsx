@@ -63,7 +63,7 @@ export function ConfigPage() {
               <dt>External address</dt>
               <dd>
                 {address ? address.advertised || 'not set: peers use the address they see' : NONE}
-                {address && <span class="muted"> ({reachability(address)})</span>}
+                {address && <span class="muted"> ({address.advertised && address.source ? `source: ${address.source}; ` : ''}{reachability(address)})</span>}
               </dd>
               <dt>Discovery</dt>
               <dd>{search(status, nodeTime.value)}</dd>

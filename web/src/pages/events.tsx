@@ -1,17 +1,17 @@
-import { signal } from '@preact/signals';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { base } from '../base';
-import { count, exact, plural, shortId, when } from '../format';
-import { MOST_ROWS } from '../connection';
+import { exact, plural, shortId, when } from '../format';
 import { events, nodeTime } from '../live';
-import { nameOf, PeerName } from '../names';
+import { PeerName } from '../names';
 import { go, kept } from '../router';
 import { api } from '../session';
 import type { NodeEvent } from '../api';
-import { attempt, Card, Chip, Copy, Empty, Tabs, type Tone } from '../ui/bits';
+import { Card, Chip, Copy, Empty, Pending, Tabs, type Tone } from '../ui/bits';
+import { Pager, repeats, SearchField } from '../ui/browse';
 import { Icon } from '../ui/icons';
 import { Table, type Column } from '../ui/table';
 import { useApi } from '../ui/use-api';
+import { useLoaded } from '../ui/use-loaded';
 
 const TONES: Record<NodeEvent['severity'], Tone> = { info: 'idle', warning: 'warn', critical: 'bad' };
 const KINDS = ['connected', 'disconnected', 'transaction', 'discovery', 'error', 'state', 'health', 'action'];
@@ -20,11 +20,7 @@ const filter = kept<string>('events', 'filter', '');
 const kind = kept<string>('events', 'kind', '', ['', ...KINDS]);
 const severity = kept<'all' | 'warning' | 'critical'>('events', 'severity', 'all', ['all', 'warning', 'critical']);
 
-/** Loaded older events. */
-const older = signal<NodeEvent[]>([]);
-/** Whether all older events are loaded. */
-const complete = signal(false);
-const stoppedAt = signal<number | undefined>(undefined);
+const PAGE_EVENTS = 200;
 
 /** Links IDs and hashes to their pages. Other values are untrusted text. */
 function Value({ name, value, event }: { name: string; value: string; event: NodeEvent }) {
@@ -118,40 +114,40 @@ const COLUMNS: Column<NodeEvent>[] = [
   { id: 'fields', title: 'What', wide: true, cell: (event) => <Fields event={event} /> },
 ];
 
-async function loadOlder(first: number): Promise<void> {
-  await attempt(async () => {
-    const page = await api('GET', `events?before=${first}&limit=${MOST_ROWS}`);
-    older.value = [...page.events, ...older.value];
-    complete.value = page.events.length < MOST_ROWS;
-    return page.events.length ? `${count(page.events.length)} older events` : 'There are no older events.';
-  });
+/** Returns the query for the chosen filters. */
+function selection(): string {
+  const wanted = filter.value.trim();
+  return new URLSearchParams({
+    ...(wanted && { q: wanted }),
+    ...(kind.value && { kind: kind.value }),
+    ...(severity.value !== 'all' && { minSeverity: severity.value }),
+    // The counts of every ten seconds would bury the other events.
+    ...(!wanted && !kind.value && { without: 'transactions' }),
+  }).toString();
 }
 
 /** @param sequence sequence of the event in the address */
 export function EventsPage({ sequence }: { sequence: string | undefined }) {
-  const all = useMemo(() => {
-    const first = events.value[0]?.sequence ?? Infinity;
-    return [...older.value.filter((event) => event.sequence < first), ...events.value];
-  }, [events.value, older.value]);
-  const stopped = stoppedAt.value;
-  const fresh = stopped === undefined ? 0 : all.filter((event) => event.sequence > stopped).length;
-  const wanted = filter.value.trim().toLowerCase();
-  const rows = useMemo(
-    () =>
-      all
-        .filter(
-          (event) =>
-            (stopped === undefined || event.sequence <= stopped) &&
-            // The counts of every ten seconds would bury the other events.
-            (kind.value ? event.kind === kind.value : event.code !== 'transactions' || wanted !== '') &&
-            (severity.value === 'all' || event.severity === 'critical' || event.severity === severity.value) &&
-            (!wanted || `${event.code} ${event.kind} ${event.text ?? ''} ${Object.values(event.fields).join(' ')} ${nameOf(event.fields.peer ?? '')}`.toLowerCase().includes(wanted)),
-        )
-        .reverse(),
-    [all, stopped, kind.value, severity.value, wanted],
-  );
+  const chosen = selection();
+  const newest = events.value.at(-1)?.sequence ?? 0;
+  const [pausedAt, setPausedAt] = useState<number>();
+  const [page, setPage] = useState({ chosen, before: 0 });
+  const older = page.chosen === chosen ? page.before : 0;
+  const before = older || (pausedAt === undefined ? 0 : pausedAt + 1);
+  // One more event tells whether another page follows.
+  const query = `${chosen}&limit=${PAGE_EVENTS + 1}${before ? `&before=${before}` : ''}`;
+  const { data, failure } = useLoaded(() => api('GET', `events?${query}`), `${query} ${before || newest} ${repeats.value}`);
+  const rows = useMemo(() => data?.events.slice(-PAGE_EVENTS).reverse() ?? [], [data]);
+  const hasOlder = (data?.events.length ?? 0) > PAGE_EVENTS;
+  const isLive = before === 0;
+  const isFiltered = Boolean(filter.value.trim() || kind.value) || severity.value !== 'all';
+  const toFirstPage = () => setPage({ chosen, before: 0 });
+  const resume = () => {
+    setPausedAt(undefined);
+    toFirstPage();
+  };
   const wantedOne = /^\d{1,15}$/.test(sequence ?? '') ? Number(sequence) : undefined;
-  const loaded = all.find((event) => event.sequence === wantedOne);
+  const loaded = [...rows, ...events.value].find((event) => event.sequence === wantedOne);
   const asked = useApi(wantedOne === undefined || loaded ? '' : `events?before=${wantedOne + 1}&limit=1`, 60_000);
   const one = loaded ?? asked.data?.events.find((event) => event.sequence === wantedOne);
   return (
@@ -163,18 +159,15 @@ export function EventsPage({ sequence }: { sequence: string | undefined }) {
         title="Events"
         aside={
           <div class="buttons">
-            {fresh > 0 && <span class="tag own">{count(fresh)} new</span>}
-            <button type="button" class="button" aria-pressed={stopped !== undefined} onClick={() => (stoppedAt.value = stopped === undefined ? (all.at(-1)?.sequence ?? 0) : undefined)}>
-              <Icon name={stopped === undefined ? 'pause' : 'play'} size={16} /> {stopped === undefined ? 'Pause' : 'Continue'}
+            {pausedAt !== undefined && newest > pausedAt && <span class="tag own">new events</span>}
+            <button type="button" class="button" aria-pressed={!isLive} onClick={isLive ? () => setPausedAt(data?.newest ?? newest) : resume}>
+              <Icon name={isLive ? 'pause' : 'play'} size={16} /> {isLive ? 'Pause' : 'Continue'}
             </button>
           </div>
         }
       >
         <div class="bar">
-          <label class="search">
-            <Icon name="search" size={16} />
-            <input type="search" placeholder="Filter by code, peer, text …" aria-label="Filter events" value={filter.value} onInput={(event) => (filter.value = event.currentTarget.value)} />
-          </label>
+          <SearchField text={filter} label="Filter events" placeholder="Filter by code, peer, text …" />
           <Tabs
             label="Severity"
             chosen={severity.value}
@@ -194,6 +187,7 @@ export function EventsPage({ sequence }: { sequence: string | undefined }) {
             ))}
           </select>
         </div>
+        {data && failure && <p class="banner warn">This list may be outdated: {failure}</p>}
         <Table
           label="Events, newest first"
           wraps
@@ -202,22 +196,14 @@ export function EventsPage({ sequence }: { sequence: string | undefined }) {
           id={(event) => String(event.sequence)}
           chosen={sequence}
           onChoose={(event) => go(`/admin/events/${event.sequence}`)}
-          empty={<Empty icon={all.length ? 'search' : 'events'} title={all.length ? 'No event matches' : 'No events'} />}
+          empty={data ? <Empty icon={isFiltered ? 'search' : 'events'} title={isFiltered ? 'No stored event matches' : 'No events'} /> : <Pending failure={failure} />}
         />
-        {all.length > 0 && (
-          <p class="foot">
-            {rows.length < all.length ? `${count(rows.length)} of ${plural(all.length, 'event')}` : plural(all.length, 'event')}
-            {!complete.value && all.length >= MOST_ROWS ? (
-              <>
-                {' '}
-                <button type="button" class="link-button" onClick={() => void loadOlder(all[0]?.sequence ?? 0)}>
-                  Load older events
-                </button>
-              </>
-            ) : (
-              ', all stored events'
-            )}
-          </p>
+        {data && (rows.length > 0 || older > 0) && (
+          <Pager
+            text={`This page has ${plural(rows.length, 'event')}.${hasOlder ? '' : ' The node stores no older ones that match.'}`}
+            first={older ? toFirstPage : undefined}
+            next={hasOlder ? () => setPage({ chosen, before: rows.at(-1)?.sequence ?? 0 }) : undefined}
+          />
         )}
       </Card>
     </>

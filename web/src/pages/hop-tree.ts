@@ -20,19 +20,21 @@ export interface HopTree {
   start: number;
   /** Time of the last arrival, at least a millisecond after the first. */
   end: number;
-  /** Peers without data: they do not share it, did not answer, or have forgotten. */
+  /** Peers that have the transaction, but no known time. */
   unknown: string[];
 }
 
-/** Returns the peers that have the transaction, by their own answer or by this node's record. */
-export function holders(trace: Trace | undefined, hops: Hops | undefined): Set<string> {
-  const has = new Set(trace?.peers.filter((peer) => peer.has).map((peer) => peer.id));
-  for (const { peer, state } of hops?.hops ?? []) {
-    if (state === 'held' || state === 'forgotten') {
-      has.add(peer);
-    }
-  }
-  return has;
+/** The steps that show that a peer had the bytes. */
+const PROOFS = new Set(['heard', 'arrived', 'again', 'served', 'custody']);
+
+/** Returns the time at which a peer first showed this node that it had the bytes. */
+export function proofOf(peer: string, trace: Trace): number | undefined {
+  return trace.steps.find((step) => step.peer === peer && PROOFS.has(step.what))?.at;
+}
+
+/** Returns the peers that answer that they have the transaction. */
+function holders(hops: Hops | undefined): string[] {
+  return hops?.hops.filter(({ state }) => state === 'held' || state === 'forgotten').map(({ peer }) => peer) ?? [];
 }
 
 /** Steps that prove a transfer from this node, also to peers that do not share their data. */
@@ -51,10 +53,11 @@ function found(trace: Trace, hops: Hops | undefined): Found[] {
       all.set(hop.peer, { id: hop.peer, name: undefined, at: hop.at, withinMs: hop.withinMs, from: hop.from ?? undefined });
     }
   }
-  for (const peer of trace.peers) {
-    if (peer.has && peer.since !== null && !all.has(peer.id)) {
-      const given = trace.steps.some((step) => step.peer === peer.id && GIVEN.has(step.what));
-      all.set(peer.id, { id: peer.id, name: undefined, at: peer.since, withinMs: undefined, from: given ? trace.node : undefined });
+  for (const id of holders(hops)) {
+    const at = proofOf(id, trace);
+    if (at !== undefined && !all.has(id)) {
+      const given = trace.steps.some((step) => step.peer === id && GIVEN.has(step.what));
+      all.set(id, { id, name: undefined, at, withinMs: undefined, from: given ? trace.node : undefined });
     }
   }
   return [...all.values()].sort((a, b) => a.at - b.at);
@@ -92,7 +95,7 @@ export function hopTree(trace: Trace, hops: Hops | undefined): HopTree {
     all,
     start,
     end: Math.max(start + 1, all.at(-1)?.at ?? 0),
-    unknown: [...(hops?.hops ?? []).filter((hop) => hop.state === 'unshared' || hop.state === 'forgotten').map((hop) => hop.peer), ...(hops?.silent ?? [])].filter((id) => !byId.has(id)),
+    unknown: holders(hops).filter((id) => !byId.has(id)),
   };
 }
 

@@ -77,7 +77,7 @@ function Rest({ tree, logarithmic }: { tree: HopTree; logarithmic: boolean }) {
   return (
       <p class="foot">
         {tree.all.some((hop) => hop.withinMs === undefined) && 'Open dots are the latest possible times, because these peers do not share theirs (ShareReceiveTimes). '}
-        {tree.unknown.length > 0 && `No data from ${names(tree.unknown)}. `}
+        {tree.unknown.length > 0 && `No time of arrival from ${names(tree.unknown)}. `}
         {logarithmic && 'The axis is logarithmic, because some nodes got it much later than most. '}
         {tree.all.length > MOST_ROWS && `The first ${MOST_ROWS} of ${tree.all.length} are shown.`}
       </p>

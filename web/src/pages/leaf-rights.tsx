@@ -20,6 +20,32 @@ export function optionsOf(draft: RightsDraft): string {
   return `--receive ${word(receive.join(','))} --publish ${word(publish.join(','))}`;
 }
 
+function covers(pattern: string, other: string): boolean {
+  return pattern.endsWith('*') && other.startsWith(pattern.slice(0, -1));
+}
+
+/** Returns what the operator has changed in a leaf's lists. The rest may have been changed elsewhere, and must stay so. */
+export function differenceOf(name: string, before: Rights, draft: RightsDraft) {
+  const compare = (was: string[], typed: string[]) => {
+    const is = typed.map((pattern) => pattern.replaceAll('{name}', name));
+    const removed = was.filter((pattern) => !is.includes(pattern));
+    // A removal also takes the narrower patterns.
+    return { removed, added: is.filter((pattern) => !was.includes(pattern) || removed.some((wider) => covers(wider, pattern))) };
+  };
+  const after = rightsOf(draft);
+  const receive = compare(before.receive, after.receive);
+  const publish = compare(before.publish, after.publish);
+  return { addReceive: receive.added, removeReceive: receive.removed, addPublish: publish.added, removePublish: publish.removed };
+}
+
+/** Returns the options of the command that makes this change, each after a space. */
+export function optionsOfDifference(difference: ReturnType<typeof differenceOf>): string {
+  return Object.entries(difference)
+    .filter(([, patterns]) => patterns.length > 0)
+    .map(([key, patterns]) => ` --${key.replace(/[A-Z]/, '-$&').toLowerCase()} ${word(patterns.join(','))}`)
+    .join('');
+}
+
 export function topicsText(patterns: string[]): string {
   return patterns.join(', ') || 'nothing';
 }

@@ -1,4 +1,4 @@
-import { ago, amount, bytes, exact, span, until } from '../format';
+import { ago, amount, bytes, exact, plural, span, until } from '../format';
 import { nodeTime } from '../live';
 import { SEVERITY_TONES } from '../network-status';
 import { type KnownNode, useTimeLeft } from '../nodes';
@@ -47,6 +47,7 @@ export function MemberCard({ node }: { node: KnownNode }) {
         <Fact name="Outbox" value={summary ? `${status?.state === 'online' ? '' : 'unknown; at its last report, '}${outboxText(summary)}` : 'unknown'} />
         <Fact name="Traffic" value={summary ? trafficText(summary) : 'unknown'} tip="With all its peers, without the overhead of HTTP/2, TLS and TCP" />
         <Fact name="Free disk" value={summary && `${bytes(summary.diskFreeBytes)} of ${bytes(summary.diskTotalBytes)}`} />
+        <Fact name="Archive" value={summary?.inventory ? `${plural(summary.inventory.transactions, 'transaction')}, digest ${summary.inventory.digest}` : undefined} />
         <Fact name="Role" value={rolesOf(node)} />
         <Fact name="Receives" value={member?.rights ? topicsText(member.rights.receive) : undefined} />
         <Fact name="Publishes" value={member?.rights ? topicsText(member.rights.publish) : undefined} />

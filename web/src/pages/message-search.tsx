@@ -3,7 +3,7 @@ import { plural } from '../format';
 import type { Format } from '../payload';
 import { api } from '../session';
 import { Pending } from '../ui/bits';
-import { hashPrefix, Pager } from '../ui/browse';
+import { hashPrefix, Pager, repeats } from '../ui/browse';
 import { useLoaded } from '../ui/use-loaded';
 import { MatchRow, MessageRow, readMessages } from './message';
 
@@ -16,10 +16,12 @@ interface Search {
   topic?: string;
   strangers?: boolean;
   format?: Format;
+  /** Whether to show nothing if no message matches. */
+  quiet?: boolean;
 }
 
 /** Lists the stored messages that match a search, the newest first. */
-export function MessageSearch({ wanted, topic, strangers = true, format = 'auto' }: Search) {
+export function MessageSearch({ wanted, topic, strangers = true, format = 'auto', quiet }: Search) {
   const [page, setPage] = useState({ wanted, before: 0 });
   const before = page.wanted === wanted ? page.before : 0;
   const selection = `strangers=${strangers}${topic ? `&topics=${topic}` : ''}`;
@@ -31,12 +33,15 @@ export function MessageSearch({ wanted, topic, strangers = true, format = 'auto'
     const byId = prefix && !before && found.messages.length === 0 ? await readMessages(`${selection}&prefix=${prefix}`) : [];
     return { ...found, byId, query };
   };
-  const { data, failure } = useLoaded(load, query);
+  const { data, failure } = useLoaded(load, `${query} ${repeats.value}`);
   if (data?.query !== query) {
     return <Pending failure={failure} />;
   }
   const { messages, byId, next } = data;
   const found = messages.length + byId.length;
+  if (quiet && found === 0 && !next && !before) {
+    return null;
+  }
   return (
     <>
       <ol>

@@ -190,6 +190,7 @@ export function MatchRow({ match, format, withTopic }: { match: MessagePreview; 
       <Head message={match} />
       {withTopic && <span class="message-topic cut">{match.topic}</span>}
       <bdi class="message-start cut">{visible(match.text ?? `binary, ${bytes(match.size)}`)}</bdi>
+      {match.expiresAt !== undefined && <Deadline at={match.expiresAt} expired={false} />}
     </>
   );
   return (

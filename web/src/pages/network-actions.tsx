@@ -3,8 +3,8 @@ import { word } from '../commands';
 import { count } from '../format';
 import { api } from '../session';
 import type { Invitation, Invited, Member, Rights } from '../api';
-import { AsCommand, attempt, confirm, say, Tabs } from '../ui/bits';
-import { draftOf, optionsOf, RightsFields, rightsOf } from './leaf-rights';
+import { AsCommand, attempt, confirm, confirmUntilDone, Notices, report, say, Tabs } from '../ui/bits';
+import { differenceOf, draftOf, optionsOf, optionsOfDifference, RightsFields, rightsOf } from './leaf-rights';
 
 const TIMES = [
   { id: '1h', text: '1 hour', words: 'an hour', seconds: 3_600 },
@@ -103,26 +103,25 @@ function InvitationChoices({ members }: { members: Member[] }) {
 
 /** Asks for name, role and time, makes an invitation, and shows its line once. */
 export function invite(members: Member[], done: () => void): void {
-  confirm({
+  confirmUntilDone({
     title: 'Invite a node',
     text: <InvitationChoices members={members} />,
     command: () => `sorcha-peer network invite --name ${word(name.value || 'NAME')}${role.value === 'full' ? '' : ` --role ${role.value}`}${role.value === 'leaf' ? ` --uses ${uses()} ${optionsOf(topics)}` : ''} --valid ${time.value}`,
     action: 'Invite',
-    act: () =>
-      attempt(async () => {
-        const { seconds, words } = TIMES.find((one) => one.id === time.value) ?? TIMES[0];
-        const guest = name.value;
-        const terms = role.value === 'leaf' ? { uses: uses(), ...rightsOf(topics) } : {};
-        const invited = await api('POST', 'network/invitations', { name: guest, role: role.value, seconds, by: by(), ...terms });
-        name.value = '';
-        done();
-        show(guest, words, invited);
-        return `${guest} is invited.`;
-      }),
+    act: async () => {
+      const { seconds, words } = TIMES.find((one) => one.id === time.value) ?? TIMES[0];
+      const guest = name.value;
+      const terms = role.value === 'leaf' ? { uses: uses(), ...rightsOf(topics) } : {};
+      const invited = await api('POST', 'network/invitations', { name: guest, role: role.value, seconds, by: by(), ...terms });
+      name.value = '';
+      done();
+      show(guest, words, invited);
+      say(`${guest} is invited.`);
+    },
   });
 }
 
-function show(guest: string, words: string, { invitation, uses }: Invited): void {
+function show(guest: string, words: string, { invitation, uses, notices }: Invited): void {
   confirm({
     title: `Invitation for ${guest}`,
     text: (
@@ -130,35 +129,37 @@ function show(guest: string, words: string, { invitation, uses }: Invited): void
         <p>This page shows the line only once. Treat it like a password: the {whoJoins(uses, ` within ${words}`)}.</p>
         <AsCommand command={invitation} label="Invitation" copy="Copy the invitation" elsewhere />
         <AsCommand command={`sorcha-peer run --join '${invitation}'`} label="On the machine of the new member" elsewhere />
+        <Notices notices={notices} />
       </>
     ),
     action: 'Done',
   });
 }
 
-/** Asks for the new topics of a leaf. If the node refuses them, the dialog returns with what was typed. */
-export function changeRights(member: Member, rights: Rights, draft = draftOf(rights), refusal = ''): void {
-  confirm({
+/** Asks for the new topics of a leaf, and sends the difference. */
+export function changeRights(member: Member, rights: Rights): void {
+  const draft = draftOf(rights);
+  const difference = () => differenceOf(member.name, rights, draft);
+  confirmUntilDone({
     title: `Change the rights of ${member.name}`,
     text: (
       <>
         <p>It may also get the stored messages of a new topic, and keeps what it has. Messages in its outbox that it may no longer publish become dead letters.</p>
         <RightsFields draft={draft} />
-        {refusal && (
-          <p class="warn-text wrap" role="alert">
-            {refusal}
-          </p>
-        )}
         <Operator />
       </>
     ),
-    command: () => `sorcha-peer network rights ${word(member.name)} ${optionsOf(draft)}`,
+    command: () => {
+      const options = optionsOfDifference(difference());
+      return `sorcha-peer network rights${options && ` ${word(member.name)}${options}`}`;
+    },
     action: 'Change',
-    act: () =>
-      api('POST', `network/members/${member.id}/rights`, { ...rightsOf(draft), by: by() }).then(
-        () => void say(`The rights of ${member.name} were changed.`),
-        (failure: Error) => changeRights(member, rights, draft, failure.message),
-      ),
+    act: async () => {
+      if (optionsOfDifference(difference())) {
+        const { notices } = await api('POST', `network/members/${member.id}/rights`, { ...difference(), by: by() });
+        report(`The rights of ${member.name} were changed.`, notices);
+      }
+    },
   });
 }
 
@@ -187,18 +188,17 @@ export function withdrawInvitation(invitation: Invitation, done: () => void): vo
 /** Asks for a reason and removes a member from the network. */
 export function removeMember(member: Member, done: () => void): void {
   reason.value = '';
-  confirm({
+  confirmUntilDone({
     title: `Remove ${member.name} from the network?`,
     text: <RemovalChoices member={member} />,
     command: () => `sorcha-peer network remove ${word(member.name)}${reason.value.trim() ? ` --reason ${word(reason.value.trim())}` : ''}`,
     action: 'Remove',
     dangerous: true,
-    act: () =>
-      attempt(async () => {
-        await api('POST', `network/members/${member.id}/remove`, { reason: reason.value.trim(), by: by() });
-        done();
-        return `${member.name} was removed from the network.`;
-      }),
+    act: async () => {
+      const { notices } = await api('POST', `network/members/${member.id}/remove`, { reason: reason.value.trim(), by: by() });
+      done();
+      report(`${member.name} was removed from the network.`, notices);
+    },
   });
 }
 

@@ -1,6 +1,7 @@
 import { ago, exact, until } from '../format';
 import { everyPeer, nodeTime } from '../live';
 import { PeerLink } from '../names';
+import { isRemoved } from '../removal';
 import type { Network } from '../api';
 import { AsCommand, Card, Pending } from '../ui/bits';
 import { useApi } from '../ui/use-api';
@@ -80,9 +81,9 @@ function Facts({ network }: { network: Network }) {
             <dt>Member</dt>
             <dd>{self.name}</dd>
             <dt>Role</dt>
-            <dd>{self.role}</dd>
+            {isRemoved.value ? <dd class="wrong">none: this node was removed from the network</dd> : <dd>{self.role}</dd>}
             <dt>{self.until < time ? 'Expired' : 'Expires'}</dt>
-            <dd title={exact(self.until)}>{self.until < time ? ago(self.until, time) : `${until(self.until, time)}; the node renews its certificate automatically`}</dd>
+            <dd title={exact(self.until)}>{self.until < time ? ago(self.until, time) : `${until(self.until, time)}; ${isRemoved.value ? 'members already refuse it' : 'the node renews its certificate automatically'}`}</dd>
             {problem && (
               <>
                 <dt>Not renewed</dt>

@@ -25,10 +25,21 @@ export function StateChip({ node }: { node: KnownNode }) {
     );
   }
   return (
-    <Chip tone={tone} icon={state === 'unverified' ? 'unknown' : tone}>
+    <Chip tone={tone} icon={state === 'unverified' || state === 'unknown' ? 'unknown' : tone}>
       {word}
     </Chip>
   );
+}
+
+/** Counts the failed checks of an absent peer, whose chip has its age instead. */
+export function Failures({ node }: { node: KnownNode }) {
+  const { peer } = node;
+  if (!peer || !['gone', 'left'].includes(stateOfNode(node))) {
+    return null;
+  }
+  const { rows, failureThreshold } = peers.value;
+  const text = rows.has(peer.id) ? peer.failures > 0 && `${peer.failures}/${failureThreshold} failures` : 'out of the table';
+  return text ? <div class="second-line muted failures">{text}</div> : null;
 }
 
 /** Shows what a member lacks. */

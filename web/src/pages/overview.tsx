@@ -4,6 +4,7 @@ import { ago, amount, count, millis, plural, span, until, when } from '../format
 import { events, nodeTime, now } from '../live';
 import { nameOf } from '../names';
 import { isLeaf, isOnline, isTroubled, type KnownNode, type Nodes, useNodes, useTimeLeft } from '../nodes';
+import { isRemoved } from '../removal';
 import type { Address, NodeEvent, Status, Submissions } from '../api';
 import { Tile, type Tone } from '../ui/bits';
 import { answering, expectedPeers, stateOf } from '../ui/shell';
@@ -40,6 +41,9 @@ function safety(own: Submissions, time: number): Answer {
   }
   if (own.refused > 0) {
     return { value: plural(own.refused, 'dead letter'), note: 'not taken by enough peers; see the list of dead letters', tone: 'warn', href: '/admin/outbox?tab=dead' };
+  }
+  if (own.discarded > 0) {
+    return { value: `${plural(own.safe, 'transaction')} confirmed`, note: `${own.discarded} discarded without enough copies`, href: '/admin/outbox' };
   }
   if (own.safe === 0) {
     return { value: own.waiting ? `${amount(own.waitingContents, own.waiting)} in the outbox` : 'Nothing yet', note: own.waiting ? 'submitted just now' : 'since the node started', href: '/admin/outbox' };
@@ -101,6 +105,9 @@ function sumOfLeaves(leaves: KnownNode[]): Answer {
 
 /** Counts the members of a private network as the list below shows them, and otherwise the peers. */
 function connection(status: Status, members: KnownNode[]): Answer {
+  if (isRemoved.value) {
+    return { value: 'Removed', note: 'all members refuse this node', tone: 'bad' };
+  }
   const { tone, word } = stateOf(status);
   if (members.length > 1) {
     const online = members.filter(isOnline).length;
@@ -147,7 +154,7 @@ function Answers({ nodes }: { nodes: Nodes }) {
       {!atLeaf && <Tile label="External address" {...externalAddress(address)} />}
       {!atLeaf && <Tile label="Last discovery" {...lastDiscovery(status, nodeTime.value)} />}
       {status.submissions && <Tile label="Sent from here" {...safety(status.submissions, nodeTime.value)} />}
-      {nodes.sharing && <Tile label={leaves.length > 0 ? 'Hubs that are behind' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack)} />}
+      {nodes.sharing && !isRemoved.value && <Tile label={leaves.length > 0 ? 'Hubs that are behind' : 'Behind'} {...(atLeaf ? ownLack(nodes, status) : lack)} />}
       {leaves.length > 0 && <Tile label="Leaves" {...sumOfLeaves(leaves)} />}
     </div>
   ) : null;

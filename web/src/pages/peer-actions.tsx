@@ -1,4 +1,4 @@
-import { millis, path } from '../format';
+import { millis, path, plural } from '../format';
 import { labelOf } from '../names';
 import { go, route } from '../router';
 import { api } from '../session';
@@ -9,7 +9,7 @@ import { attempt, confirm, say } from '../ui/bits';
 export function checkAll(): Promise<void> {
   return attempt(async () => {
     const begun = await api('POST', 'peers/refresh');
-    return `Checking ${begun.checks} peers and ${begun.bootstrapDials} bootstrap nodes.`;
+    return `Checking ${plural(begun.checks, 'peer')} and ${plural(begun.bootstrapDials, 'bootstrap node')}. Links are checked all the time.`;
   });
 }
 
@@ -41,7 +41,7 @@ export function forgetPeer(peer: Peer, isMember: boolean): void {
     act: () =>
       attempt(async () => {
         await api('DELETE', `peers/${peer.id}`);
-        if (route.value[1] === peer.id) {
+        if (route.value[1] && peer.id.startsWith(route.value[1])) {
           go('/admin/peers');
         }
         return isMember ? `The address of ${label} was forgotten.` : `${label} was removed.`;

@@ -6,6 +6,7 @@ import { type KnownNode, useNodes } from '../nodes';
 import { go } from '../router';
 import type { Ban, Peer } from '../api';
 import { Card, Chip, Copy, Empty } from '../ui/bits';
+import { hashPrefix } from '../ui/browse';
 import { Icon, Identicon } from '../ui/icons';
 import { banPeer, unbanPeer } from './ban-actions';
 import { EventCard } from './events';
@@ -17,18 +18,22 @@ import { pingPeer, forgetPeer } from './peer-actions';
 const WAYS: Record<string, string> = { GrpcStream: 'gRPC stream', Grpc: 'gRPC call', GRPC: 'gRPC call', Rest: 'REST', REST: 'REST' };
 
 /** Shows one peer or member: what it lacks and reports, this node's link to it, and its events. */
-export function PeerPage({ id }: { id: string }) {
+export function PeerPage({ id: given }: { id: string }) {
   const nodes = useNodes();
+  const bans = useBans();
+  const prefix = hashPrefix(given);
+  const matches = [...new Set([...nodes.all, ...bans].map((one) => one.id))].filter((one) => prefix && one.startsWith(prefix));
+  const id = (matches.length === 1 && matches[0]) || given;
   const node = nodes.all.find((one) => one.id === id);
-  const ban = useBans().find((one) => one.id === id);
+  const ban = bans.find((one) => one.id === id);
   if (!node && !ban) {
     const known = now.value && nodes.sharing !== undefined;
     return (
       <>
         <Back />
         <Card>
-          <Empty icon="unknown" title={known ? `The node does not know peer ${labelOf(id)}` : 'Connecting'}>
-            {known && 'It was removed, or the list of this page does not include it.'}
+          <Empty icon="unknown" title={matches.length > 1 ? `The IDs of several peers begin with ${prefix}` : known ? `The node does not know peer ${labelOf(id)}` : 'Connecting'}>
+            {known && matches.length === 0 && 'It was removed, or the list of this page does not include it.'}
           </Empty>
         </Card>
       </>
@@ -71,7 +76,8 @@ function Link({ peer }: { peer: Peer }) {
             </dd>
             <dt>Failures in a row</dt>
             <dd>
-              {peer.failures} {!dropped && <span class="muted">(dropped from the list after {peers.value.failureThreshold + 1})</span>}
+              {dropped && peer.presence !== 'revoked' ? `more than ${peers.value.failureThreshold}` : peer.failures}{' '}
+              <span class="muted">{dropped ? `(out of the table; ${plural(peer.failures, 'further try', 'further tries')})` : `(it leaves the table at ${peers.value.failureThreshold + 1})`}</span>
             </dd>
             {peer.lastFailure && (
               <>

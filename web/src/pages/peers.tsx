@@ -1,9 +1,10 @@
 import { useMemo } from 'preact/hooks';
 import { useBans } from '../bans';
+import { forThisNode } from '../commands';
 import { ago, count, exact, failureText, millis, NONE, path, until } from '../format';
 import { nodeTime, now, peers } from '../live';
 import { displayNameOf, isClaimed, labelOf, nameOf, PeerName } from '../names';
-import { lagOf, needsAttention } from '../network-status';
+import { lagOf, needsAttention, useNetworkStatus } from '../network-status';
 import { isOnline, isOtherLeaf, isTroubled, type KnownNode, type Nodes, STATES, stateOfNode } from '../nodes';
 import { go, kept } from '../router';
 import type { Ban, Peer, Rights } from '../api';
@@ -15,7 +16,7 @@ import { unbanPeer } from './ban-actions';
 import { topicsText } from './leaf-rights';
 import { invite } from './network-actions';
 import { invitationColumns, REMOVED } from './network-lists';
-import { Behind, rolesOf, StateChip } from './node-state';
+import { Behind, Failures, rolesOf, StateChip } from './node-state';
 import { checkAll, forgetPeer, pingPeer } from './peer-actions';
 import { Outbox, SiteTraffic, totalBytes, Unknown } from './site-figures';
 
@@ -45,6 +46,9 @@ function Note({ node }: { node: KnownNode }) {
   const { peer } = node;
   if (problems(node) || !peer) {
     return <span class="two-lines muted">{problems(node) || NONE}</span>;
+  }
+  if (peer.presence === 'refused') {
+    return <span class="two-lines muted">its version is too old</span>;
   }
   if (peer.path) {
     return <span class="cut" title={path(peer)}>{path(peer)}</span>;
@@ -89,17 +93,17 @@ const NAME: Column<KnownNode> = {
     </a>
   ),
 };
-const STATE: Column<KnownNode> = { id: 'state', title: 'State', width: '142px', by: rank, cell: (node) => <StateChip node={node} /> };
+const STATE: Column<KnownNode> = { id: 'state', title: 'State', width: '142px', by: rank, cell: (node) => <><StateChip node={node} /><Failures node={node} /></> };
 const LACKS: Column<KnownNode> = { id: 'behind', title: 'Lacks', width: 'var(--lag-width)', end: true, by: ({ status }) => status && lagOf(status), cell: ({ status }) => <Behind status={status} /> };
 
 const COLUMNS: Column<KnownNode>[] = [
   NAME,
   STATE,
   LACKS,
-  { id: 'address', title: 'Address', wide: true, by: ({ peer }) => peer?.address || undefined, cell: ({ peer }) => <><span class="cut" title={peer?.address}>{peer?.address || <span class="muted">{NONE}</span>}</span>{peer?.bootstrap && <div class="second-line muted">bootstrap</div>}</> },
-  { id: 'seen', title: 'Last seen', width: '100px', roomy: true, by: (node) => lastSeen(node) ?? undefined, cell: (node) => <Seen at={lastSeen(node)} /> },
-  { id: 'latency', title: 'Latency', width: '86px', end: true, roomy: true, by: ({ peer }) => peer?.latencyMs ?? undefined, cell: ({ peer }) => <span title={peer?.latencyAt ? `measured ${ago(peer.latencyAt, nodeTime.peek())}` : ''}>{millis(peer?.latencyMs)}{peer?.latencyAt && !peer.path ? <div class="second-line muted">last check</div> : null}</span> },
-  { id: 'path', title: 'Transport or problem', width: '18%', roomy: true, by: ({ peer }) => peer?.path || undefined, cell: (node) => <Note node={node} /> },
+  { id: 'address', title: 'Address', width: 'var(--address-width)', wide: true, by: ({ peer }) => peer?.address || undefined, cell: ({ peer }) => <><span class="cut" title={peer?.address}>{peer?.address || <span class="muted">{NONE}</span>}</span>{peer?.bootstrap && <div class="second-line muted">bootstrap</div>}</> },
+  { id: 'seen', title: 'Last seen', width: '88px', roomy: true, by: (node) => lastSeen(node) ?? undefined, cell: (node) => <Seen at={lastSeen(node)} /> },
+  { id: 'latency', title: 'Latency', width: '80px', end: true, roomy: true, by: ({ peer }) => peer?.latencyMs ?? undefined, cell: ({ peer }) => <span title={peer?.latencyAt ? `measured ${ago(peer.latencyAt, nodeTime.peek())}` : ''}>{millis(peer?.latencyMs)}{peer?.latencyAt && !peer.path ? <div class="second-line muted">last check</div> : null}</span> },
+  { id: 'path', title: 'Transport or problem', width: 'var(--note-width)', roomy: true, by: ({ peer }) => peer?.path || undefined, cell: (node) => <Note node={node} /> },
   { id: 'actions', title: 'Actions', width: 'var(--actions-width)', end: true, wide: true, hiddenTitle: true, cell: ({ peer, member }) => peer && <Actions peer={peer} isMember={member !== undefined} /> },
 ];
 
@@ -180,6 +184,13 @@ function None({ any, title }: { any: boolean; title: string }) {
   return <Empty icon={any ? 'search' : 'ok'} title={any ? 'Nothing matches' : title} />;
 }
 
+function agreementText({ state, sameThrough }: { state: string; sameThrough: number }): string {
+  if (state === 'same') {
+    return `The archive nodes hold the same transactions through ${sameThrough.toLocaleString('en')}.`;
+  }
+  return state === 'different' ? 'The archive nodes hold different transactions.' : 'The archive nodes have not been compared yet.';
+}
+
 /** Lists the peers of this node and the members of its network, with bans, removals and invitations. */
 export function PeerList({ nodes: { all, removed, network, sharing } }: { nodes: Nodes }) {
   const table = peers.value;
@@ -188,6 +199,7 @@ export function PeerList({ nodes: { all, removed, network, sharing } }: { nodes:
   const invited = useApi(isPrivate ? 'network/invitations' : '', 3_000);
   const invitations = invited.data?.invitations ?? [];
   const banned = useBans();
+  const archives = useNetworkStatus().data?.archives;
   const wanted = filter.value.trim().toLowerCase();
   const groups = useMemo(() => {
     const found = wanted ? all.filter((node) => textOf(node).includes(wanted)) : all;
@@ -234,9 +246,10 @@ export function PeerList({ nodes: { all, removed, network, sharing } }: { nodes:
       ) : (
         <Table key="nodes" label="Peers and members" columns={sharing ? COLUMNS : WITHOUT_BEHIND} rows={found[group]} id={(node) => node.id} order={order} onChoose={({ id }) => go(`/admin/peers/${id}`)} empty={all.length === 0 ? <NoPeers /> : <None any={wanted !== '' || group !== 'attention'} title="No node needs attention" />} />
       )}
+      {archives && <p class="foot">{agreementText(archives)}</p>}
       {table.total > table.rows.size && (
         <p class="foot">
-          {count(table.rows.size)} of {count(table.total)} peers are shown, connected ones first. <code>sorcha-peer peers</code> lists all.
+          {count(table.rows.size)} of {count(table.total)} peers are shown, connected ones first. <code>{forThisNode('sorcha-peer peers')}</code> lists all.
         </p>
       )}
       {all.some(({ id }) => isClaimed(id)) && <p class="foot">A name in quotes is the peer's own claim, and is not verified. Only the ID identifies that peer.</p>}

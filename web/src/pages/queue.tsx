@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
+import { commandWith, inBatches, totalCount } from '../batches';
 import { ago, bytes, count, exact, plural, shortId, span, until } from '../format';
 import { nodeTime, now } from '../live';
 import { kept } from '../router';
@@ -40,7 +41,7 @@ function why(row: QueueEntry): string {
     return row.lastReason;
   }
   if (status?.peersReachable === 0) {
-    return 'no peer is connected';
+    return status.submissions?.reason || 'no peer is connected';
   }
   if (row.stage !== 'queued') {
     return 'waiting for acknowledgements';
@@ -91,25 +92,24 @@ const DEAD: Column<DeadLetter>[] = [
   { id: 'retried', title: 'Retried', width: '90px', end: true, wide: true, by: (row) => row.retried, cell: (row) => (row.retried ? <span class="tag">{row.retried} ×</span> : '') },
 ];
 
-/** Selects dead letters for an action: by hash, by reason, or all. */
-type Match = { hashes: string[] } | { reason: string } | { all: true };
-
-function asOptions(match: Match): string {
-  if ('hashes' in match) {
-    return match.hashes.length > 3 ? `${match.hashes.slice(0, 3).join(' ')} …` : match.hashes.join(' ');
+/** Loads the dead letters that follow a page, so that an action can name all that its dialog has counted. */
+async function lettersAfter(after: number | null | undefined): Promise<DeadLetter[]> {
+  if (!after) {
+    return [];
   }
-  return 'reason' in match ? `--reason '${match.reason.replaceAll("'", "'\\''")}'` : '--all';
+  const { deadLetters, next } = await api('GET', `dead-letters?limit=200&after=${after}`);
+  return [...deadLetters, ...(await lettersAfter(next))];
 }
 
-function retry(match: Match, many: number, again: () => void): void {
+function retry(hashes: string[], again: () => void): void {
   confirm({
-    title: `Retry ${plural(many, 'dead letter')}?`,
+    title: `Retry ${plural(hashes.length, 'dead letter')}?`,
     text: <p>They return to their old place in the outbox, as far as it has room, and the node offers them to peers again.</p>,
-    command: `sorcha-peer dead retry ${asOptions(match)}`,
+    ...commandWith('sorcha-peer dead retry', hashes.map(shortId)),
     action: 'Retry',
     act: () =>
       attempt(async () => {
-        const { count: done } = await api('POST', 'dead-letters/retry', match);
+        const done = totalCount(await inBatches(hashes, (batch) => api('POST', 'dead-letters/retry', { hashes: batch })));
         chosen.value = new Set();
         again();
         return `${plural(done, 'dead letter')} returned to the outbox.`;
@@ -117,23 +117,24 @@ function retry(match: Match, many: number, again: () => void): void {
   });
 }
 
-function discard(rows: DeadLetter[], match: Match, many: number, again: () => void): void {
+function discard(hashes: string[], again: () => void): void {
+  const many = hashes.length;
   confirm({
     title: `Discard ${plural(many, 'dead letter')}?`,
-    text: <p>They will not reach the network. Export them first to keep them. You can undo this for ten seconds; closing this page undoes it, too.</p>,
-    command: `sorcha-peer dead discard ${asOptions(match)}`,
+    text: <p>The outbox no longer offers them, but peers can still fetch them until this node prunes them. Export them first to keep them. You can undo this for ten seconds; closing this page undoes it, too.</p>,
+    ...commandWith('sorcha-peer dead discard', hashes.map(shortId)),
     action: 'Discard',
     dangerous: true,
     typed: String(many),
     act: () => {
-      const hashes = rows.map((row) => row.hash);
+      const named = new Set(hashes);
       leaving.value = new Set([...leaving.value, ...hashes]);
-      const back = () => (leaving.value = new Set([...leaving.value].filter((hash) => !hashes.includes(hash))));
+      const back = () => (leaving.value = new Set([...leaving.value].filter((hash) => !named.has(hash))));
       const timer = setTimeout(() => {
         unsay(toast);
         void attempt(async () => {
           try {
-            const { count: done } = await api('POST', 'dead-letters/discard', match);
+            const done = totalCount(await inBatches(hashes, (batch) => api('POST', 'dead-letters/discard', { hashes: batch })));
             chosen.value = new Set();
             return `${plural(done, 'dead letter')} ${done === 1 ? 'was' : 'were'} discarded.`;
           } finally {
@@ -174,23 +175,24 @@ function Dead() {
   }, [rows]);
   const some = rows.filter((row) => chosen.value.has(row.hash));
   const total = data?.total ?? 0;
-  const match: Match = some.length ? { hashes: some.map((row) => row.hash) } : { all: true };
-  const many = some.length || total;
+  const hashesOf = (letters: DeadLetter[]) => letters.map((row) => row.hash).filter((hash) => !leaving.peek().has(hash));
+  const actOnChosen = (action: typeof retry) => attempt(async () => action(hashesOf(some.length ? some : [...rows, ...(await lettersAfter(data?.next))]), again));
+  const retryWith = (reason: string) => attempt(async () => retry(hashesOf([...rows, ...(await lettersAfter(data?.next))].filter((row) => row.reason === reason)), again));
   const which = some.length ? `${some.length} chosen` : 'all';
   return (
     <Card
       flush
       title="Dead letters"
       aside={
-        total > 0 && (
+        rows.length > 0 && (
           <div class="buttons">
-            <button type="button" class="button" onClick={() => retry(match, many, again)}>
+            <button type="button" class="button" onClick={() => void actOnChosen(retry)}>
               <Icon name="retry" size={16} /> Retry {which}
             </button>
             <button type="button" class="button" onClick={() => void attempt(async () => (await download('dead-letters/export?reason=', 'dead-letters.jsonl'), 'Exported, one line of JSON each.'))}>
               <Icon name="save" size={16} /> Export
             </button>
-            <button type="button" class="button" onClick={() => discard(some.length ? some : rows, match, many, again)}>
+            <button type="button" class="button" onClick={() => void actOnChosen(discard)}>
               <Icon name="remove" size={16} /> Discard {which}
             </button>
           </div>
@@ -202,7 +204,7 @@ function Dead() {
           {groups.map(([reason, sum]) => (
             <li key={reason}>
               <strong>{count(sum)} ×</strong> <span class="wrap">{reason}</span>
-              <button type="button" class="link-button" onClick={() => retry({ reason }, sum, again)}>
+              <button type="button" class="link-button" onClick={() => void retryWith(reason)}>
                 Retry these
               </button>
             </li>

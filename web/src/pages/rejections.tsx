@@ -1,17 +1,17 @@
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { bytes, count, exact, shortId, when } from '../format';
 import { nodeTime } from '../live';
 import { previewOf, visible } from '../payload';
 import { kept } from '../router';
 import { api } from '../session';
 import type { Subscriber } from '../api';
-import { Card, Chip, Pending, Tabs } from '../ui/bits';
+import { Card, Chip, Empty, Pending, Tabs } from '../ui/bits';
 import { Pager } from '../ui/browse';
 import { Icon } from '../ui/icons';
 import { useLoaded } from '../ui/use-loaded';
 import { Payload } from './content';
 import { MessageItem } from './message';
-import { discard, retry } from './subscriber-actions';
+import { discard, retry, retryAll } from './subscriber-actions';
 
 const chosen = kept<string>('subscribers', 'rejected', '');
 
@@ -20,11 +20,12 @@ function total({ rejected, retrying }: Subscriber): number {
 }
 
 async function page(name: string, after: number) {
-  const { rejections } = await api('GET', `subscribers/${name}/rejections?after=${after}`);
-  return rejections.map((one) => ({ ...one, message: one.message && previewOf(one.message), transaction: one.transaction && previewOf(one.transaction) }));
+  const { rejections, positions } = await api('GET', `subscribers/${name}/rejections?after=${after}&positions=true`);
+  const rows = rejections.map((one) => ({ ...one, message: one.message && previewOf(one.message), transaction: one.transaction && previewOf(one.transaction) }));
+  return { rows, positions: positions ?? [] };
 }
 
-type Shown = Awaited<ReturnType<typeof page>>[number];
+type Shown = Awaited<ReturnType<typeof page>>['rows'][number];
 
 function Item({ rejection, subscriber, done }: { rejection: Shown; subscriber: Subscriber; done: () => void }) {
   const { position, hash, reason, rejectedAt, retrying, message, transaction } = rejection;
@@ -43,11 +44,11 @@ function Item({ rejection, subscriber, done }: { rejection: Shown; subscriber: S
           Retrying
         </Chip>
       ) : (
-        <button type="button" class="link-button" aria-label={`Retry ${shortId(message?.id ?? hash)}`} onClick={() => void retry(subscriber, position, done)}>
+        <button type="button" class="link-button" aria-label={`Retry ${shortId(message?.id ?? hash)}`} onClick={() => void retry(subscriber, [position], done)}>
           Retry
         </button>
       )}
-      <button type="button" class="link-button" aria-label={`Discard ${shortId(message?.id ?? hash)}`} onClick={() => discard(subscriber, position, done)}>
+      <button type="button" class="link-button" aria-label={`Discard ${shortId(message?.id ?? hash)}`} onClick={() => discard(subscriber, [position], false, done)}>
         Discard
       </button>
     </div>
@@ -64,33 +65,13 @@ function Item({ rejection, subscriber, done }: { rejection: Shown; subscriber: S
   );
 }
 
-function List({ subscriber, changes, done }: { subscriber: Subscriber; changes: number; done: () => void }) {
+function Rejected({ subscriber, choices, again }: { subscriber: Subscriber; choices: Subscriber[]; again: () => void }) {
   const [after, setAfter] = useState(0);
-  const { data, failure } = useLoaded(() => page(subscriber.name, after), [subscriber.rejected, subscriber.retrying, after, changes].join());
-  if (!data || failure) {
-    return <Pending failure={failure} />;
-  }
-  const last = data.at(-1);
-  return (
-    <>
-      <ol>
-        {data.map((rejection) => (
-          <Item key={rejection.position} rejection={rejection} subscriber={subscriber} done={done} />
-        ))}
-      </ol>
-      {data.length < total(subscriber) && <Pager text={`This page has ${count(data.length)} of ${count(total(subscriber))}.`} first={after > 0 ? () => setAfter(0) : undefined} next={last && (() => setAfter(last.position))} />}
-    </>
-  );
-}
-
-/** Shows the transactions and messages that subscribers have rejected or skipped, if there are any. */
-export function Rejections({ subscribers, again }: { subscribers: Subscriber[]; again: () => void }) {
   const [changes, setChanges] = useState(0);
-  const rejecting = subscribers.filter((one) => total(one) > 0);
-  const subscriber = rejecting.find((one) => one.name === chosen.value) ?? rejecting[0];
-  if (!subscriber) {
-    return null;
-  }
+  const { data, failure } = useLoaded(() => page(subscriber.name, after), [subscriber.rejected, subscriber.retrying, after, changes].join());
+  const { rows, positions } = data && !failure ? data : { rows: [], positions: [] };
+  const last = rows.at(-1)?.position;
+  const next = last !== undefined && positions.some((position) => position > last) ? () => setAfter(last) : undefined;
   const done = () => {
     setChanges((before) => before + 1);
     again();
@@ -101,17 +82,33 @@ export function Rejections({ subscribers, again }: { subscribers: Subscriber[]; 
       title="Rejected"
       aside={
         <div class="buttons rejecting">
-          <Tabs label="Subscriber" tabs={rejecting.map((one) => ({ id: one.name, text: one.name, count: total(one) }))} chosen={subscriber.name} choose={(name) => (chosen.value = name)} />
-          <button type="button" class="button" onClick={() => void retry(subscriber, undefined, done)}>
+          <Tabs label="Subscriber" tabs={choices.map((one) => ({ id: one.name, text: one.name, count: total(one) }))} chosen={subscriber.name} choose={(name) => (chosen.value = name)} />
+          <button type="button" class="button" disabled={positions.length === 0} onClick={() => retryAll(subscriber, positions, done)}>
             <Icon name="retry" size={16} /> Retry all
           </button>
-          <button type="button" class="button" onClick={() => discard(subscriber, undefined, done)}>
+          <button type="button" class="button" disabled={positions.length === 0} onClick={() => discard(subscriber, positions, true, done)}>
             <Icon name="remove" size={16} /> Discard all
           </button>
         </div>
       }
     >
-      <List key={subscriber.name} subscriber={subscriber} changes={changes} done={done} />
+      {(!data || failure) && <Pending failure={failure} />}
+      {data && !failure && positions.length === 0 && <Empty icon="ok" title={`${subscriber.name} has no rejections left`} />}
+      <ol>
+        {rows.map((rejection) => (
+          <Item key={rejection.position} rejection={rejection} subscriber={subscriber} done={done} />
+        ))}
+      </ol>
+      {rows.length < positions.length && <Pager text={`This page has ${count(rows.length)} of ${count(positions.length)}.`} first={after > 0 ? () => setAfter(0) : undefined} next={next} />}
     </Card>
   );
+}
+
+/** Shows the transactions and messages that subscribers have rejected or skipped. Only the user changes the subscriber. */
+export function Rejections({ subscribers, again }: { subscribers: Subscriber[]; again: () => void }) {
+  const shown = useRef('');
+  const first = subscribers.find((one) => total(one) > 0);
+  const subscriber = first && (subscribers.find((one) => one.name === (chosen.value || shown.current)) ?? first);
+  shown.current = subscriber?.name ?? '';
+  return subscriber ? <Rejected key={subscriber.name} subscriber={subscriber} choices={subscribers.filter((one) => one === subscriber || total(one) > 0)} again={again} /> : null;
 }

@@ -1,3 +1,4 @@
+import { forThisNode } from '../commands';
 import { api } from '../session';
 import { attempt, confirm } from '../ui/bits';
 import { checkAll } from './peer-actions';
@@ -10,6 +11,7 @@ const WORDING: Record<string, string> = {
   'delivery.gap': "Check the disk, and import the transactions from another node's export if one has them. Then resume the suspended subscribers, and dismiss this warning.",
   'delivery.uncertain': 'If the applications need every transaction, import an export of a node that still has them. Then dismiss this note.',
   'discovery.stale': 'Ask all peers again. The list below shows which of them do not answer.',
+  'history.incomplete': 'Start or connect a complete archive node, or import an export of one. If the rest is gone for good, dismiss this warning.',
   'history.lost': 'Import an export of a node that still has them, and raise Retention.Size on the peers. Then dismiss this warning.',
   'history.retention-filling': `Bring the member online, or raise Retention.Size and free disk space. ${RETIRED}`,
   'limits.flood': 'Wait if the node is catching up. Otherwise, look in the events for a peer that breaks the protocol, and ban it on its page.',
@@ -48,9 +50,9 @@ const PAGES: Record<string, { path: string; title: string }> = {
 const RETRIABLE = ['discovery.stale', 'net.degraded', 'tls.failing'];
 
 /** The findings about past losses, which end when an operator has dealt with them. */
-const DISMISSIBLE = ['history.lost', 'delivery.gap', 'delivery.uncertain'];
+const DISMISSIBLE = ['history.lost', 'history.incomplete', 'delivery.gap', 'delivery.uncertain'];
 
-export function Dismiss({ code }: { code: string }) {
+export function Dismiss({ code, cause }: { code: string; cause: string }) {
   const ask = () =>
     confirm({
       title: 'Dismiss this loss?',
@@ -59,8 +61,8 @@ export function Dismiss({ code }: { code: string }) {
       action: 'Dismiss',
       act: () =>
         attempt(async () => {
-          const { dismissed } = await api('POST', 'health/dismiss', { code });
-          return dismissed ? 'The loss was dismissed.' : 'The node no longer reports this loss.';
+          const { dismissed } = await api('POST', 'health/dismiss', { code, cause });
+          return dismissed ? 'The loss was dismissed.' : 'Nothing was dismissed, because the node no longer reports this loss in these words.';
         }),
     });
   return DISMISSIBLE.includes(code) ? (
@@ -71,7 +73,7 @@ export function Dismiss({ code }: { code: string }) {
 }
 
 /** Offers the button that deals with a finding of this node, if there is one. */
-export function Action({ code }: { code: string }) {
+export function Action({ code, cause = '' }: { code: string; cause?: string }) {
   const page = PAGES[code.split('.')[0] ?? ''];
   if (page) {
     return (
@@ -85,12 +87,19 @@ export function Action({ code }: { code: string }) {
       Try again now
     </button>
   ) : (
-    <Dismiss code={code} />
+    <Dismiss code={code} cause={cause} />
   );
 }
 
+/** The words after a command that is meant for another node. */
+const ON_ANOTHER_NODE = /^ (on (the authority|that |one )|at the owner|there\b)/;
+
 /** Says what to do. A command for which the dashboard has no button is set as code. */
 export function Advice({ code, remedy, elsewhere }: { code: string; remedy: string; elsewhere?: boolean }) {
-  const text = (elsewhere ? MEMBER_WORDING : WORDING)[code] ?? remedy;
-  return <p class={text.startsWith("'") ? '' : 'sentence'}>{text.split(/'(sorcha-peer [^']*)'/).map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part))}{text.endsWith('.') ? '' : '.'}</p>;
+  // Without a member list there is no authority's dashboard, and each node forgets a peer by itself.
+  const isForgettable = code.startsWith('member.') && remedy.includes('peers rm');
+  const text = (isForgettable ? WORDING['peer.gone'] : (elsewhere ? MEMBER_WORDING : WORDING)[code]) ?? remedy;
+  const parts = text.split(/'(sorcha-peer [^']*)'/);
+  const command = (said: string, next = '') => (elsewhere || ON_ANOTHER_NODE.test(next) ? said : forThisNode(said));
+  return <p class={text.startsWith("'") ? 'wrap' : 'sentence wrap'}>{parts.map((part, index) => (index % 2 ? <code key={part}>{command(part, parts[index + 1])}</code> : part))}{text.endsWith('.') ? '' : '.'}</p>;
 }

@@ -100,6 +100,7 @@ const PHASES: Record<HistoryFetch['phase'], string> = {
   off: 'not requested',
   waiting: 'waiting for an archive node',
   fetching: 'in progress',
+  partial: 'incomplete',
   complete: 'complete',
 };
 

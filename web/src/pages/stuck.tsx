@@ -11,6 +11,8 @@ import { skip } from './subscriber-actions';
 /** Shows the item at which a subscriber is stuck, with the last error of its handler. */
 export function Stuck({ subscriber, next, again }: { subscriber: Subscriber; next: NextItem; again: () => void }) {
   const { name, failure } = subscriber;
+  // A retried message may be pruned, so that only its ID finds it.
+  const query = next.sequence <= subscriber.acknowledged ? `prefix=${next.id}` : `after=${next.sequence - 1}&limit=1`;
   return (
     <Card
       title={`${name} is stuck`}
@@ -22,6 +24,12 @@ export function Stuck({ subscriber, next, again }: { subscriber: Subscriber; nex
     >
       <div class="stuck">
         <dl class="facts">
+          {subscriber.skipped > 0 && (
+            <>
+              <dt>Handler</dt>
+              <dd>It has shown no progress since position {subscriber.skipped} was skipped, and may not have begun the item below. A skip does not interrupt a handler, so restart the application.</dd>
+            </>
+          )}
           <dt>Last error</dt>
           {failure ? (
             <dd>
@@ -47,7 +55,7 @@ export function Stuck({ subscriber, next, again }: { subscriber: Subscriber; nex
             </>
           )}
         </dl>
-        {next.topic ? <Messages key={next.sequence} query={`topics=${next.topic}&after=${next.sequence - 1}&limit=1`} format="auto" /> : <TransactionContent key={next.hash} hash={next.hash} format="auto" />}
+        {next.topic ? <Messages key={next.sequence} query={`topics=${next.topic}&${query}`} format="auto" /> : <TransactionContent key={next.hash} hash={next.hash} format="auto" />}
       </div>
     </Card>
   );

@@ -1,10 +1,11 @@
 import { signal } from '@preact/signals';
+import { commandWith, inBatches, totalCount } from '../batches';
 import { word } from '../commands';
 import { plural, unitOf } from '../format';
 import { nodeTime } from '../live';
 import { api } from '../session';
 import type { Subscriber } from '../api';
-import { attempt, confirm, Tabs } from '../ui/bits';
+import { attempt, confirm, report, Tabs } from '../ui/bits';
 
 const PLACES = [
   { id: 'hour', text: 'Last hour', says: 'gets everything of the last hour again' },
@@ -58,8 +59,8 @@ export function rewind(subscriber: Subscriber): void {
     action: 'Rewind',
     act: () =>
       attempt(async () => {
-        const { behind } = await api('POST', `subscribers/${name}/move`, destination().body);
-        return `${name} was moved, and is ${plural(behind, unitOf(subscriber))} behind.`;
+        const { behind, notices } = await api('POST', `subscribers/${name}/move`, destination().body);
+        report(`${name} was moved, and is ${plural(behind, unitOf(subscriber))} behind.`, notices);
       }),
   });
 }
@@ -69,8 +70,8 @@ export function skip(subscriber: Subscriber, sequence: number, done: () => void)
   const { name } = subscriber;
   confirm({
     title: `Skip this ${unitOf(subscriber)} for ${name}?`,
-    text: <p>{name} continues with the next {unitOf(subscriber)}. The node keeps this one as rejected, until you retry or discard it.</p>,
-    command: `sorcha-peer subscribers skip ${word(name)}`,
+    text: <p>{name} continues with the next {unitOf(subscriber)}. The node keeps this one as rejected, until you retry or discard it.{subscriber.streaming && !subscriber.failure && ' If the handler hangs, also restart the application.'}</p>,
+    command: `sorcha-peer subscribers skip ${word(name)} --sequence ${sequence}`,
     action: 'Skip',
     act: () =>
       attempt(async () => {
@@ -81,37 +82,53 @@ export function skip(subscriber: Subscriber, sequence: number, done: () => void)
   });
 }
 
-/** Delivers the rejected item at a position again, or all of them. */
-export function retry(subscriber: Subscriber, position: number | undefined, done: () => void): Promise<void> {
+/** Delivers the rejected items at some positions again. */
+export function retry(subscriber: Subscriber, positions: number[], done: () => void): Promise<void> {
   const { name } = subscriber;
   return attempt(async () => {
-    const { count } = await api('POST', `subscribers/${name}/rejections/retry`, position === undefined ? { all: true } : { positions: [position] });
+    const responses = await inBatches(positions, (batch) => api('POST', `subscribers/${name}/rejections/retry`, { positions: batch }));
     done();
-    return `${name} gets ${plural(count, `rejected ${unitOf(subscriber)}`)} again.`;
+    report(`Retrying ${plural(totalCount(responses), `rejected ${unitOf(subscriber)}`)} for ${name}.`, responses.flatMap((response) => response.notices ?? []));
   });
 }
 
-/** Asks for confirmation, and discards the rejected item at a position, or all of them. */
-export function discard(subscriber: Subscriber, position: number | undefined, done: () => void): void {
-  const { name, rejected, retrying } = subscriber;
-  const all = position === undefined;
-  const many = all ? rejected + retrying : 1;
+/** Does the same after a confirmation. */
+export function retryAll(subscriber: Subscriber, positions: number[], done: () => void): void {
+  const { name } = subscriber;
   confirm({
-    title: `Discard ${plural(many, `rejected ${unitOf(subscriber)}`)}?`,
+    title: `Retry ${plural(positions.length, `rejected ${unitOf(subscriber)}`)} for ${name}?`,
+    text: <p>A retry comes after newer {unitOf(subscriber)}s, so discard those with outdated state instead.</p>,
+    ...commandWith(`sorcha-peer subscribers retry ${word(name)}`, positions),
+    action: 'Retry',
+    act: () => retry(subscriber, positions, done),
+  });
+}
+
+/**
+ * Asks for confirmation, and discards the rejected items at some positions.
+ *
+ * @param all whether these are all of them, so that the count of those without a copy goes too
+ */
+export function discard(subscriber: Subscriber, positions: number[], all: boolean, done: () => void): void {
+  const { name } = subscriber;
+  const withoutCopy = all ? subscriber.rejectedWithoutCopy : 0;
+  const rejected = (many: number) => plural(many, `rejected ${unitOf(subscriber)}`);
+  confirm({
+    title: `Discard ${rejected(positions.length)}?`,
     text: (
       <p>
-        {name} does not get {many === 1 ? 'it' : 'them'} again. This cannot be undone.
+        {name} does not get {positions.length === 1 ? 'it' : 'them'} again. {withoutCopy > 0 && `The node also forgets its count of ${rejected(withoutCopy)} without a copy. `}This cannot be undone.
       </p>
     ),
-    command: `sorcha-peer subscribers discard ${word(name)} ${all ? '--all' : position}`,
+    ...commandWith(`sorcha-peer subscribers discard ${word(name)}`, positions),
     action: 'Discard',
     dangerous: true,
-    ...(all && { typed: String(many) }),
+    ...(all && { typed: String(positions.length) }),
     act: () =>
       attempt(async () => {
-        const { count } = await api('POST', `subscribers/${name}/rejections/discard`, all ? { all } : { positions: [position] });
+        const count = totalCount(await inBatches(positions, (batch) => api('POST', `subscribers/${name}/rejections/discard`, { positions: batch, ...(withoutCopy > 0 && { withoutCopy }) })));
         done();
-        return `${plural(count, `rejected ${unitOf(subscriber)}`)} ${count === 1 ? 'was' : 'were'} discarded.`;
+        return `${rejected(count)} ${count === 1 ? 'was' : 'were'} discarded.`;
       }),
   });
 }

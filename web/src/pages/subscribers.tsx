@@ -51,16 +51,16 @@ const COLUMNS: Column<Subscriber>[] = [
       </>
     ),
   },
-  { id: 'state', title: 'State', width: '152px', by: (row) => STATES[row.state].rank, cell: (row) => <State row={row} /> },
-  { id: 'behind', title: 'Behind', width: '164px', end: true, wide: true, by: (row) => row.behind, cell: (row) => plural(row.behind, unitOf(row)) },
-  { id: 'waiting', title: 'Waiting for', width: '108px', end: true, wide: true, by: (row) => row.waitingMillis, cell: (row) => (row.behind > 0 ? span(row.waitingMillis) : NONE) },
-  { id: 'rate', title: 'Rate', width: '84px', end: true, wide: true, by: (row) => row.perSecond, cell: (row) => `${rate(row.perSecond)}/s` },
-  { id: 'workers', title: 'Workers', width: '90px', end: true, roomy: true, by: workers, cell: (row) => count(workers(row)) },
-  { id: 'flight', title: 'In flight', width: '96px', end: true, roomy: true, by: (row) => row.unacknowledged, cell: (row) => count(row.unacknowledged) },
+  { id: 'state', title: 'State', width: '140px', by: (row) => STATES[row.state].rank, cell: (row) => <State row={row} /> },
+  { id: 'behind', title: 'Behind', width: '140px', end: true, wide: true, by: (row) => row.behind, cell: (row) => plural(row.behind, unitOf(row)) },
+  { id: 'waiting', title: 'Waiting for', width: '104px', end: true, wide: true, by: (row) => row.waitingMillis, cell: (row) => (row.behind > 0 ? span(row.waitingMillis) : NONE) },
+  { id: 'rate', title: 'Rate', width: '72px', end: true, wide: true, by: (row) => row.perSecond, cell: (row) => `${rate(row.perSecond)}/s` },
+  { id: 'workers', title: 'Workers', width: '84px', end: true, roomy: true, by: workers, cell: (row) => count(workers(row)) },
+  { id: 'flight', title: 'In flight', width: '84px', end: true, roomy: true, by: (row) => row.unacknowledged, cell: (row) => count(row.unacknowledged) },
   {
     id: 'seen',
     title: 'Last seen',
-    width: '104px',
+    width: '92px',
     end: true,
     roomy: true,
     by: (row) => row.lastSeen,
@@ -69,7 +69,7 @@ const COLUMNS: Column<Subscriber>[] = [
   {
     id: 'actions',
     title: 'Actions',
-    width: '90px',
+    width: '78px',
     end: true,
     hiddenTitle: true,
     cell: (row) => (
@@ -84,7 +84,6 @@ const COLUMNS: Column<Subscriber>[] = [
 export function SubscribersPage() {
   const { data, failure, again } = useApi('subscribers', 2_000);
   const rows = data?.subscribers ?? [];
-  const suspended = rows.find((row) => row.suspended);
   return (
     <>
       <h1 class="unseen">Subscribers</h1>
@@ -110,13 +109,15 @@ export function SubscribersPage() {
         .filter((row) => row.state === 'stuck' || (row.failure && row.failure.sequence === row.next?.sequence))
         .slice(0, MAX_STUCK)
         .map((row) => row.next && <Stuck key={row.name} subscriber={row} next={row.next} again={again} />)}
-      {suspended && (
-        <Card title={`${suspended.name} is suspended, because it has missed ${unitOf(suspended)}s`}>
-          <button type="button" class="button" onClick={() => resume(suspended, again)}>
-            Resume
-          </button>
-        </Card>
-      )}
+      {rows
+        .filter((row) => row.suspended)
+        .map((row) => (
+          <Card key={row.name} title={`${row.name} is suspended, because it has missed ${unitOf(row)}s`}>
+            <button type="button" class="button" onClick={() => resume(row, again)}>
+              Resume
+            </button>
+          </Card>
+        ))}
       <Rejections subscribers={rows} again={again} />
     </>
   );

@@ -42,7 +42,7 @@ function Item({ code, severity, title, advice, action, children }: Pick<Finding,
 function OwnFinding({ finding, all }: { finding: Finding; all: Finding[] }) {
   const command = `sorcha-peer explain ${finding.code}`;
   return (
-    <Item {...finding} advice={<Advice {...finding} />} action={<Action code={finding.code} />}>
+    <Item {...finding} advice={<Advice {...finding} />} action={<Action code={finding.code} cause={finding.cause} />}>
       <details>
         <summary class="wrap">{finding.cause}</summary>
         <p class="muted">{finding.meaning}</p>
@@ -51,7 +51,7 @@ function OwnFinding({ finding, all }: { finding: Finding; all: Finding[] }) {
             .filter((other) => other.under === finding.code)
             .map((other) => (
               <li key={other.code}>
-                <strong>{other.title}</strong> <span class="muted wrap">{other.cause}</span> <Dismiss code={other.code} />
+                <strong>{other.title}</strong> <span class="muted wrap">{other.cause}</span> <Dismiss code={other.code} cause={other.cause} />
               </li>
             ))}
         </ul>

@@ -14,7 +14,7 @@ function awaited({ lacking, awaitsArchive }: Wait): string {
   return `${numbers ? `number ${numbers}` : 'earlier messages'}${awaitsArchive ? ' from an archive' : ''}`;
 }
 
-function release(wait: Wait, done: () => void): void {
+function release(wait: Wait, through: number, done: () => void): void {
   confirm({
     title: `Release ${plural(wait.messages, 'message')}?`,
     text: (
@@ -26,9 +26,9 @@ function release(wait: Wait, done: () => void): void {
     action: 'Release',
     act: () =>
       attempt(async () => {
-        const { messages } = await api('POST', 'topics/release', { topics: wait.topic, origin: wait.origin.id });
+        const { messages } = await api('POST', 'topics/release', { topics: wait.topic, origin: wait.origin.id, through });
         done();
-        return `The node has released ${plural(messages, 'message')}.`;
+        return `The node has released ${plural(Math.min(messages, wait.messages), 'message')}.`;
       }),
   });
 }
@@ -64,7 +64,7 @@ export function Waits({ topics }: { topics: string }) {
     width: '112px',
     end: true,
     cell: (row) => (
-      <button type="button" class="button" onClick={() => release(row, again)}>
+      <button type="button" class="button" onClick={() => release(row, data?.through ?? 0, again)}>
         Release
       </button>
     ),

@@ -4,6 +4,7 @@ import { ago, bytes, count, plural } from '../format';
 import { nodeTime } from '../live';
 import { FORMATS, type Format, type Preview } from '../payload';
 import { kept } from '../router';
+import { api } from '../session';
 import type { Topic } from '../api';
 import { AsCommand, Card, Empty, Pending, Tile } from '../ui/bits';
 import { BrowseBar, browsing, Pager, useBrowsing } from '../ui/browse';
@@ -53,6 +54,9 @@ function Messages({ topic }: { topic: Topic }) {
   const version = range || (paused ? '' : [topic.messages, topic.lastAt, strangers && topic.fromStrangers].join());
   const { data, failure } = useLoaded(() => (range ? readMessages(range) : newest(topic, strangers)), version);
   const last = data?.at(-1);
+  // The messages of a batch share their time, so only positions tell whether more follow.
+  const end = useLoaded(() => api('GET', `messages/search?${selection}&limit=1`), range && [selection, topic.messages, topic.lastAt, topic.fromStrangers].join()).data?.messages[0]?.position;
+  const total = topic.messages + (strangers ? topic.fromStrangers : 0);
   const toggleStrangers = () => {
     setStrangers(!strangers);
     setPaused(false);
@@ -90,7 +94,15 @@ function Messages({ topic }: { topic: Topic }) {
               <MessageRow key={message.position} message={message} format={format.value} />
             ))}
           </ol>
-          {range && data && <Pager text={`This page has ${plural(data.length, 'message')}, oldest first.`} first={after ? () => setPage({ start, after: 0 }) : undefined} next={last && last.receivedAt < topic.lastAt ? () => setPage({ start, after: last.position }) : undefined} />}
+          {!range && data && data.length < total && (
+            <p class="foot">
+              These are the newest {count(data.length)} of {plural(total, 'message')}.
+              <button type="button" class="link-button" onClick={() => (choices.since.value = 'oldest')}>
+                List all, oldest first
+              </button>
+            </p>
+          )}
+          {range && data && <Pager text={`This page has ${plural(data.length, 'message')}, oldest first.`} first={after ? () => setPage({ start, after: 0 }) : undefined} next={last && last.position < (end ?? 0) ? () => setPage({ start, after: last.position }) : undefined} />}
         </>
       )}
     </Card>

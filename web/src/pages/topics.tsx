@@ -2,12 +2,13 @@ import { ago, bytes, count, exact, NONE, plural } from '../format';
 import { nodeTime } from '../live';
 import { go, kept } from '../router';
 import type { Topic } from '../api';
-import { AsCommand, Card, Empty, Pending, Tile } from '../ui/bits';
-import { Pager } from '../ui/browse';
+import { Card, Empty, Pending, Tile } from '../ui/bits';
+import { Pager, SearchField } from '../ui/browse';
 import { Icon } from '../ui/icons';
 import { type Column, Table } from '../ui/table';
 import { useApi } from '../ui/use-api';
 import { originName } from './message';
+import { PublishExample } from './publish-example';
 import { Waits } from './topic-waits';
 import { MessageSearch } from './message-search';
 
@@ -70,7 +71,7 @@ function NoTopics() {
       <Icon name="topics" size={28} />
       <p class="empty-title">No topics</p>
       <p>A topic appears here when any node of the network publishes its first message.</p>
-      <AsCommand command="sorcha-peer publish greetings hello" label="To publish one" />
+      <PublishExample patterns={['*']} name="greetings" command={(topic) => `sorcha-peer publish ${topic} hello`} />
     </div>
   );
 }
@@ -93,10 +94,7 @@ export function TopicsPage() {
         </div>
       )}
       {waiting > 0 && <Waits topics={filter} />}
-      <label class="search find-message">
-        <Icon name="search" size={16} />
-        <input type="search" placeholder="Find a message by its ID or text" aria-label="Find messages in all topics" value={message.value} onInput={(event) => (message.value = event.currentTarget.value)} />
-      </label>
+      <SearchField text={message} label="Find messages in all topics" placeholder="Find a message by its ID or text" extra="find-message" />
       {wanted && (
         <Card flush title="Messages">
           <MessageSearch wanted={wanted} />

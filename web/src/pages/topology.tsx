@@ -136,7 +136,7 @@ function OwnLinks({ sharing }: { sharing: boolean }) {
         {all.length > MOST && <p class="foot">{`${MOST} of ${count(table.total)} peers are drawn; the list of peers has more.`}</p>}
         {!sharing && (
           <p class="foot">
-            This node exchanges no summaries, so it knows only its own links. Nodes share them in a private network, or with <code>ShareSummary: true</code>.
+            This node exchanges no summaries, so it knows only its own links. Nodes share them in a closed network, or with <code>ShareSummary: true</code>.
           </p>
         )}
       </Card>

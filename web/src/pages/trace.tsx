@@ -2,7 +2,7 @@ import { millis, plural } from '../format';
 import { PeerName } from '../names';
 import type { Hops, Trace } from '../api';
 import { Card, Empty } from '../ui/bits';
-import { Icon } from '../ui/icons';
+import { proofOf } from './hop-tree';
 import { HopsCard } from './hops';
 
 /** Marks and texts of the steps in the timeline. Other steps appear only in the list. */
@@ -27,13 +27,10 @@ const LEGEND = [
 
 const WORDS: Record<string, string> = { 'attempt-failed': 'attempt failed', 'passed-over': 'ignored', arrived: 'received via', again: 'received again', custody: 'confirmed by' };
 
-/** The steps that show that a peer has the bytes. The node evaluates them only for its peer table, which has no leaves. */
-const PROOFS = ['heard', 'arrived', 'served', 'custody'];
-
 const MOST_LANES = 48;
 
-/** Shows the path of a transaction as this node saw it: a lane per peer, and the peers without a known copy. */
-export function TraceCard({ trace: data, failure, hops, has }: { trace: Trace | undefined; failure: string; hops: Hops | undefined; has: Set<string> }) {
+/** Shows the path of a transaction as this node saw it, with a lane per peer. */
+export function TraceCard({ trace: data, failure, hops }: { trace: Trace | undefined; failure: string; hops: Hops | undefined }) {
   if (!data || !data.steps.length) {
     return (
       <Card title="Path">
@@ -47,8 +44,6 @@ export function TraceCard({ trace: data, failure, hops, has }: { trace: Trace | 
   const end = Math.max(...data.steps.map((step) => step.at), start + 1);
   const x = (at: number) => `${2 + (96 * (at - start)) / (end - start)}%`;
   const lanes = [...Map.groupBy(data.steps.filter((step) => step.peer && MARKS[step.what]), (step) => step.peer ?? '')].slice(0, MOST_LANES);
-  const without = data.peers.filter((peer) => !has.has(peer.id));
-  const lacking = new Set(hops?.hops.filter((hop) => hop.state === 'lacks').map((hop) => hop.peer));
   return (
     <>
       <HopsCard trace={data} hops={hops} />
@@ -67,7 +62,7 @@ export function TraceCard({ trace: data, failure, hops, has }: { trace: Trace | 
       >
         <ol class="timeline">
           {lanes.map(([peer, steps]) => {
-            const since = data.peers.find((one) => one.id === peer)?.since ?? steps.find((step) => PROOFS.includes(step.what))?.at;
+            const since = proofOf(peer, data);
             return (
               <li key={peer}>
                 <a href={`/admin/peers/${peer}`}>
@@ -103,29 +98,6 @@ export function TraceCard({ trace: data, failure, hops, has }: { trace: Trace | 
           </ol>
         </details>
       </Card>
-      {without.length > 0 && (
-        <Card title={without.every((peer) => lacking.has(peer.id)) ? `Missing on ${without.length} of ${plural(data.peers.length, 'peer')}` : 'Peers without a known copy'}>
-          {data.partitionSigns.length > 0 && (
-            <p class="why-cut">
-              <Icon name="bad" size={16} /> <span class="wrap">This node may be cut off from them: {data.partitionSigns.join('; ')}.</span>
-            </p>
-          )}
-          <ul class="without">
-            {without.slice(0, MOST_LANES).map((peer) => (
-              <li key={peer.id}>
-                <a href={`/admin/peers/${peer.id}`}>
-                  <PeerName id={peer.id} />
-                </a>
-                <span class="muted wrap">
-                  {lacking.has(peer.id) ? 'does not have it; ' : ''}
-                  {peer.why}
-                </span>
-              </li>
-            ))}
-          </ul>
-          {without.length > MOST_LANES && <p class="foot">And {plural(without.length - MOST_LANES, 'other')}.</p>}
-        </Card>
-      )}
     </>
   );
 }

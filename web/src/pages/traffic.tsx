@@ -19,8 +19,10 @@ const FEW = 120;
 /** Draws this node's bandwidth and its rate of transactions. */
 export function Traffic() {
   const spanMillis = SPANS[range.value];
-  const all = spanMillis > 600_000 ? minutes.value : seconds.value;
-  const every = EVERY[range.value];
+  // In a node's first ten minutes, the samples of each second are its whole history.
+  const isShort = spanMillis <= SPANS['10m'] || minutes.value.at.length <= 10;
+  const all = isShort ? seconds.value : minutes.value;
+  const every = EVERY[isShort && range.value !== '1m' ? '10m' : range.value];
   const columns: History = useMemo(() => (every && all.at.length > FEW ? thinned(all, every) : all), [all, every]);
   const from = columns.at.findIndex((at) => at >= (columns.at.at(-1) ?? 0) - spanMillis);
   const at = columns.at.slice(Math.max(0, from));

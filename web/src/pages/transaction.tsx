@@ -1,17 +1,17 @@
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { bytes, exact, plural, shortId, when } from '../format';
 import { nodeTime } from '../live';
 import { PeerName } from '../names';
 import { FORMATS, type Format } from '../payload';
 import { kept } from '../router';
-import type { StoredTransaction, Trace } from '../api';
+import type { StoredTransaction } from '../api';
 import { Card, Chip, Copy, Empty, Pending, type Tone } from '../ui/bits';
 import { Icon } from '../ui/icons';
 import { useApi } from '../ui/use-api';
 import { FormatTabs, TransactionContent } from './content';
-import { holders } from './hop-tree';
 import { Messages } from './message';
 import { TraceCard } from './trace';
+import { ReachBar, WhereCard } from './where';
 import { envelopeText } from './envelope';
 import { MessageSearch } from './message-search';
 
@@ -23,8 +23,13 @@ const STAGES: Record<string, { tone: Tone; word: string }> = {
   confirming: { tone: 'ok', word: 'confirmed, and spreading' },
   'in-custody': { tone: 'ok', word: 'confirmed' },
   dead: { tone: 'bad', word: 'dead letter' },
-  'not-ours': { tone: 'idle', word: 'relayed by a peer' },
+  discarded: { tone: 'warn', word: 'discarded' },
 };
+
+/** The stage `not-ours` says only that the outbox has no record, which is also true of an own transaction after a restart. */
+function stageOf(stage: string, row: StoredTransaction | undefined): { tone: Tone; word: string } | undefined {
+  return STAGES[stage] ?? (row && { tone: 'idle', word: row.from ? 'relayed by a peer' : 'no longer in the outbox' });
+}
 
 /** Shows the transaction whose hash begins with a prefix. One that is no longer stored needs its whole hash. */
 export function Transaction({ prefix }: { prefix: string }) {
@@ -48,14 +53,14 @@ export function Transaction({ prefix }: { prefix: string }) {
 }
 
 function Details({ hash, row }: { hash: string; row: StoredTransaction | undefined }) {
-  const { data: status, failure } = useApi(`transactions/${hash}/status`, 2_000);
-  const { data: trace, failure: traceFailure } = useApi(`transactions/${hash}/trace`, 2_000);
+  const { data: status, failure } = useApi(`transactions/${hash}/status?ask=false`, 2_000);
+  const { data: trace, failure: traceFailure } = useApi(`transactions/${hash}/trace?ask=false`, 2_000);
   const [settled, setSettled] = useState(false);
   const { data: hops } = useApi(`transactions/${hash}/hops`, settled ? 30_000 : 5_000);
-  const has = useMemo(() => holders(trace, hops), [trace, hops]);
-  useEffect(() => setSettled(!!hops && !hops.hops.some((hop) => hop.state === 'lacks')), [hops]);
+  const where = hops?.where;
+  useEffect(() => setSettled(!!where && where.here !== 'lacks' && !where.peers.some((peer) => peer.state === 'lacks')), [where]);
   const time = nodeTime.value;
-  const stage = status && STAGES[status.stage];
+  const stage = status && stageOf(status.stage, row);
   return (
     <div class="stack">
       <Card
@@ -71,12 +76,19 @@ function Details({ hash, row }: { hash: string; row: StoredTransaction | undefin
         }
       >
         {!status ? (
-          <Empty icon="unknown" title={failure || 'Asking the node'} />
+          where && where.here !== 'has' ? (
+            <div class="reach">
+              <Chip tone={where.here === 'invalid' ? 'bad' : 'warn'}>{where.here === 'invalid' ? 'invalid' : 'not on this node'}</Chip>
+              <ReachBar where={where} />
+            </div>
+          ) : (
+            <Empty icon="unknown" title={failure || 'Asking the node'} />
+          )
         ) : (
           <>
             <div class="reach">
               {stage && <Chip tone={stage.tone}>{stage.word}</Chip>}
-              {status.stage !== 'not-ours' && <ReachBar peers={trace?.peers ?? []} has={has} />}
+              {where && <ReachBar where={where} />}
             </div>
             <dl class="facts">
               {row && (
@@ -87,6 +99,12 @@ function Details({ hash, row }: { hash: string; row: StoredTransaction | undefin
                   <dd>{row.from ? <a href={`/admin/peers/${row.from}`}><PeerName id={row.from} /></a> : 'submitted here'}</dd>
                   <dt>Size</dt>
                   <dd>{bytes(row.size)}</dd>
+                </>
+              )}
+              {status.stage === 'discarded' && (
+                <>
+                  <dt>Spreading</dt>
+                  <dd class="wrap">Peers can still fetch it until this node prunes it.</dd>
                 </>
               )}
               {status.custody > 0 && (
@@ -114,7 +132,8 @@ function Details({ hash, row }: { hash: string; row: StoredTransaction | undefin
       <Card title={row?.messages ? envelopeText(row.messages) : 'Content'} aside={<FormatTabs chosen={format.value} choose={(id) => (format.value = id)} />}>
         {row?.envelope ? <Contents {...row} /> : <TransactionContent hash={hash} format={format.value} />}
       </Card>
-      {status && <TraceCard trace={trace} failure={traceFailure} hops={hops} has={has} />}
+      {where && <WhereCard where={where} partitionSigns={trace?.partitionSigns ?? []} />}
+      {(status ?? trace) && <TraceCard trace={trace} failure={traceFailure} hops={hops} />}
     </div>
   );
 }
@@ -127,21 +146,5 @@ function Contents({ hash, messages }: StoredTransaction) {
     </div>
   ) : (
     <Messages query={`prefix=${hash}`} format={format.value} />
-  );
-}
-
-/** Shows how many linked peers have the transaction. */
-function ReachBar({ peers, has }: { peers: Trace['peers']; has: Set<string> }) {
-  const linked = peers.filter((peer) => peer.reachable);
-  const reached = linked.filter((peer) => has.has(peer.id)).length;
-  return (
-    <div class="reach-bar">
-      <div class="track">
-        <div class="fill" style={{ width: `${linked.length ? ((100 * reached) / linked.length).toFixed(0) : 0}%` }} />
-      </div>
-      <span>
-        {reached} of {plural(linked.length, 'linked peer')} {reached === 1 ? 'has' : 'have'} it
-      </span>
-    </div>
   );
 }

@@ -1,4 +1,5 @@
-import { useMemo, useState } from 'preact/hooks';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
 import { bytes, exact, plural, when } from '../format';
 import { nodeTime, now } from '../live';
 import { PeerName } from '../names';
@@ -7,7 +8,7 @@ import { go } from '../router';
 import { api } from '../session';
 import type { StoredTransaction } from '../api';
 import { Card, Empty, Pending } from '../ui/bits';
-import { BrowseBar, browsing, Pager, useBrowsing } from '../ui/browse';
+import { BrowseBar, browsing, hashPrefix, Pager, repeats, useBrowsing } from '../ui/browse';
 import { Identicon } from '../ui/icons';
 import { type Column, Table } from '../ui/table';
 import { useLoaded } from '../ui/use-loaded';
@@ -19,7 +20,7 @@ import { MessageSearch } from './message-search';
 const NEWEST = 100;
 const PAGE = 1_000;
 
-/** The list shows and searches this much of each transaction. */
+/** The list shows this much of each transaction. */
 const PREVIEW_BYTES = 256;
 
 const choices = browsing('transactions');
@@ -67,41 +68,69 @@ async function read(range: string): Promise<StoredTransaction[]> {
   return (await api('GET', `transactions?${range}&bodies=true&bodyBytes=${PREVIEW_BYTES}`)).transactions;
 }
 
-function List({ chosen }: { chosen: string | undefined }) {
-  const { start, wanted, prefix } = useBrowsing(choices);
+function Rows({ rows, chosen, empty }: { rows: StoredTransaction[]; chosen: string | undefined; empty: ComponentChildren }) {
+  return <Table label="Transactions" columns={chosen ? FEW_COLUMNS : COLUMNS} rows={rows} id={(row) => row.hash} chosen={chosen} onChoose={(row) => go(`/admin/transactions/${row.hash}`)} empty={empty} />;
+}
+
+/** Lists the stored messages and transactions that match a search, the newest first. */
+function Found({ wanted, chosen }: { wanted: string; chosen: string | undefined }) {
+  const [page, setPage] = useState({ wanted, before: 0 });
+  const before = page.wanted === wanted ? page.before : 0;
+  const query = `${new URLSearchParams({ q: wanted })}&limit=${NEWEST}${before ? `&before=${before}` : ''}`;
+  const load = async () => {
+    const { transactions, next } = await api('GET', `transactions?${query}&bodies=true&bodyBytes=${PREVIEW_BYTES}`);
+    const prefix = hashPrefix(wanted);
+    // A look-up by hash reads no content, so it reaches further back. It also finds envelopes.
+    const byHash = prefix && !before ? await read(`prefix=${prefix}`).catch(() => []) : [];
+    return { rows: [...new Map([...byHash, ...transactions].map((row) => [row.hash, row])).values()], next, query };
+  };
+  const loaded = useLoaded(load, `${query} ${repeats.value}`);
+  const data = loaded.data?.query === query ? loaded.data : undefined;
+  const found = plural(data?.rows.length ?? 0, data?.rows.some((row) => row.envelope) ? 'transaction' : 'plain transaction');
+  return (
+    <>
+      <MessageSearch wanted={wanted} quiet={!data || data.rows.length > 0} />
+      {data ? data.rows.length > 0 && <Rows rows={data.rows} chosen={chosen} empty={null} /> : <Pending failure={loaded.failure} />}
+      {data && (
+        <Pager
+          text={data.next || before ? `This page has ${found}.${data.next ? ' There may be older ones.' : ''}` : `The node found ${found}.`}
+          first={before ? () => setPage({ wanted, before: 0 }) : undefined}
+          next={data.next ? () => setPage({ wanted, before: data.next }) : undefined}
+        />
+      )}
+    </>
+  );
+}
+
+function Listed({ chosen }: { chosen: string | undefined }) {
+  const { start } = useBrowsing(choices);
   const [page, setPage] = useState({ start, after: 0 });
   const after = page.start === start ? page.after : 0;
   const newest = now.value?.status.lastSequence ?? 0;
   const range = start === undefined ? '' : `${after ? `after=${after}` : `since=${start}`}&limit=${PAGE}`;
   const { data, failure } = useLoaded(() => (range ? read(range) : read(`last=${NEWEST}`).then((rows) => rows.reverse())), range || String(newest));
-  const byHash = useLoaded(() => read(`prefix=${prefix}`), prefix).data;
-  const rows = useMemo(() => {
-    const matches = (row: StoredTransaction) => row.hash.startsWith(wanted) || row.text?.toLowerCase().includes(wanted);
-    return [...new Map([...(prefix ? (byHash ?? []) : []), ...(data ?? [])].filter(matches).map((row) => [row.hash, row])).values()];
-  }, [data, byHash, wanted, prefix]);
   const last = data?.at(-1)?.sequence ?? newest;
   return (
-    <Card title="Transactions" flush>
-      <BrowseBar choices={choices} what="transactions" />
+    <>
       {data && failure && <p class="banner warn">This list may be outdated: {failure}</p>}
-      {wanted && <MessageSearch wanted={choices.search.value.trim()} />}
-      <Table
-        key={range}
-        label="Transactions"
-        columns={chosen ? FEW_COLUMNS : COLUMNS}
-        rows={rows}
-        id={(row) => row.hash}
-        chosen={chosen}
-        onChoose={(row) => go(`/admin/transactions/${row.hash}`)}
-        empty={data ? <Empty icon={wanted ? 'search' : 'transactions'} title={wanted ? 'No plain transaction in this list matches' : range ? 'No transactions since then' : 'No transactions'} /> : <Pending failure={failure} />}
-      />
-      {data && data.length > 0 && (
+      <Rows key={range} rows={data ?? []} chosen={chosen} empty={data ? <Empty icon="transactions" title={range ? 'No transactions since then' : 'No transactions'} /> : <Pending failure={failure} />} />
+      {data && (data.length > 0 || after > 0) && (
         <Pager
-          text={`This list has ${plural(data.length, 'transaction')}, ${range ? 'oldest' : 'newest'} first.${wanted ? ` The text of plain transactions is found only in their first ${PREVIEW_BYTES} bytes.` : ''}`}
+          text={`This list has ${plural(data.length, 'transaction')}, ${range ? 'oldest' : 'newest'} first.${!range && data.length === NEWEST ? ' Choose another start for older ones.' : ''}`}
           first={after ? () => setPage({ start, after: 0 }) : undefined}
           next={range && last < newest ? () => setPage({ start, after: last }) : undefined}
         />
       )}
+    </>
+  );
+}
+
+function List({ chosen }: { chosen: string | undefined }) {
+  const wanted = choices.search.value.trim();
+  return (
+    <Card title="Transactions" flush>
+      <BrowseBar choices={choices} what="transactions" withStart={!wanted} />
+      {wanted ? <Found wanted={wanted} chosen={chosen} /> : <Listed chosen={chosen} />}
     </Card>
   );
 }

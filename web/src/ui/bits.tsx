@@ -175,12 +175,55 @@ export function unsay(number: number): void {
 }
 
 /** Runs an action and shows its result. */
-export async function attempt(work: () => Promise<string>): Promise<void> {
+export async function attempt(work: () => Promise<string | void>): Promise<void> {
   try {
-    say(await work());
+    const result = await work();
+    if (result) {
+      say(result);
+    }
   } catch (failure) {
     say(failure instanceof Error ? failure.message : String(failure), 'bad');
   }
+}
+
+/** Lists the consequences that the node has reported for an action, in the words of the commands. */
+export function Notices({ notices }: { notices: string[] | null | undefined }) {
+  return notices?.length ? (
+    <ul class="notices">
+      {notices.map((notice) => (
+        <li key={notice} class="wrap">
+          {notice.replace(/(?<=')sorcha-peer [^']+/, forThisNode)}
+        </li>
+      ))}
+    </ul>
+  ) : null;
+}
+
+/** Shows the result of an action. If it has consequences, they stay until the user has read them. */
+export function report(result: string, notices: string[] | null | undefined): void {
+  if (notices?.length) {
+    confirm({ title: result, text: <Notices notices={notices} />, action: 'Done' });
+  } else {
+    say(result);
+  }
+}
+
+/** Asks for confirmation. If the node refuses, the dialog returns with the reason and with what was typed. */
+export function confirmUntilDone(asked: Omit<Question, 'act'> & { act: () => Promise<void> }, refusal = ''): void {
+  confirm({
+    ...asked,
+    text: (
+      <>
+        {asked.text}
+        {refusal && (
+          <p class="warn-text wrap" role="alert">
+            {refusal}
+          </p>
+        )}
+      </>
+    ),
+    act: () => asked.act().catch((failure: Error) => confirmUntilDone(asked, failure.message)),
+  });
 }
 
 export function Toasts() {

@@ -1,4 +1,4 @@
-import type { Signal } from '@preact/signals';
+import { signal, type Signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { nodeTime } from '../live';
 import { kept } from '../router';
@@ -10,6 +10,7 @@ const STARTS = [
   { id: 'hour', text: 'Last hour' },
   { id: 'today', text: 'Today' },
   { id: 'yesterday', text: 'Yesterday' },
+  { id: 'oldest', text: 'Oldest' },
 ];
 
 /** Where a list of transactions or messages starts, and what the reader looks for in it. */
@@ -24,6 +25,9 @@ export function browsing(page: string): Browsing {
 }
 
 function startOf(since: string): number | undefined {
+  if (since === 'oldest') {
+    return 0;
+  }
   const time = new Date(nodeTime.peek());
   if (since === 'yesterday') {
     time.setDate(time.getDate() - 1);
@@ -37,21 +41,30 @@ export function hashPrefix(text: string): string {
   return /^[0-9a-f]{6,64}$/i.test(text) ? text.toLowerCase() : '';
 }
 
-/** Returns the chosen start in Unix milliseconds, the text to find in lower case, and that text if a hash can begin with it. */
-export function useBrowsing({ since, search }: Browsing): { start: number | undefined; wanted: string; prefix: string } {
+/** Returns the chosen start in Unix milliseconds, and the text to find in lower case. */
+export function useBrowsing({ since, search }: Browsing): { start: number | undefined; wanted: string } {
   const chosen = since.value;
   const start = useMemo(() => startOf(chosen), [chosen]);
   const wanted = search.value.trim().toLowerCase();
-  return { start, wanted, prefix: hashPrefix(wanted) };
+  return { start, wanted };
+}
+
+/** Counts the presses of Enter in search fields. Each repeats the search. */
+export const repeats = signal(0);
+
+export function SearchField({ text, label, placeholder, extra = '' }: { text: Signal<string>; label: string; placeholder: string; extra?: string }) {
+  return (
+    <label class={`search ${extra}`}>
+      <Icon name="search" size={16} />
+      <input type="search" placeholder={placeholder} aria-label={label} value={text.value} onInput={(event) => (text.value = event.currentTarget.value)} onKeyDown={(event) => event.key === 'Enter' && repeats.value++} />
+    </label>
+  );
 }
 
 export function BrowseBar({ choices: { since, search }, what, withStart = true }: { choices: Browsing; what: string; withStart?: boolean }) {
   return (
     <div class="bar">
-      <label class="search">
-        <Icon name="search" size={16} />
-        <input type="search" placeholder="ID, hash or text" aria-label={`Find ${what}`} value={search.value} onInput={(event) => (search.value = event.currentTarget.value)} />
-      </label>
+      <SearchField text={search} label={`Find ${what}`} placeholder="ID, hash or text" />
       {withStart && (
         <>
           <Tabs label="Start of the list" tabs={STARTS} chosen={since.value} choose={(id) => (since.value = id)} />

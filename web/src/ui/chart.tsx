@@ -39,10 +39,10 @@ export function rates(at: number[], counter: number[]): (number | null)[] {
 /** Period of the mean in the legend, which would otherwise change too fast to read. */
 const RECENT_MILLIS = 10_000;
 
-function recent(at: number[], values: (number | null)[]): number {
+function recent(at: number[], values: (number | null)[]): number | undefined {
   const from = (at.at(-1) ?? 0) - RECENT_MILLIS;
   const some = values.filter((value, i): value is number => value !== null && (at[i] ?? 0) > from);
-  return some.length ? some.reduce((sum, value) => sum + value, 0) / some.length : (values.findLast((value) => value !== null) ?? 0);
+  return some.length ? some.reduce((sum, value) => sum + value, 0) / some.length : (values.findLast((value) => value !== null) ?? undefined);
 }
 
 /** Draws lines over time on a canvas, with a table of the same numbers as an alternative. */
@@ -105,7 +105,7 @@ export function Chart({ label, at, lines, say, least = 1, height = 150 }: Props)
 
   useEffect(() => plot.current?.setData(data), [data]);
 
-  const last = lines.map((line) => (line.level ? (line.values.at(-1) ?? 0) : recent(at, line.values)));
+  const last = lines.map((line) => (line.level ? (line.values.at(-1) ?? undefined) : recent(at, line.values))).map((value) => (value === undefined ? 'unknown' : say(value)));
   return (
     <figure class="chart">
       <figcaption>
@@ -113,7 +113,7 @@ export function Chart({ label, at, lines, say, least = 1, height = 150 }: Props)
           {lines.map((line, i) => (
             <li key={line.label}>
               <span class="swatch" style={{ background: `var(${line.colour})` }} />
-              {line.label} <strong>{say(last[i] ?? 0)}</strong>
+              {line.label} <strong>{last[i]}</strong>
             </li>
           ))}
         </ul>
@@ -153,7 +153,7 @@ export function Chart({ label, at, lines, say, least = 1, height = 150 }: Props)
           </table>
         </div>
       ) : (
-        <div ref={box} class="canvas" role="img" aria-label={`${label}. Now: ${lines.map((line, i) => `${line.label} ${say(last[i] ?? 0)}`).join(', ')}`} style={{ height: `${height}px` }} />
+        <div ref={box} class="canvas" role="img" aria-label={`${label}. Now: ${lines.map((line, i) => `${line.label} ${last[i]}`).join(', ')}`} style={{ height: `${height}px` }} />
       )}
     </figure>
   );

@@ -9,7 +9,7 @@ import { go, route } from '../router';
 import { key, signOut } from '../session';
 import { nextTheme, theme } from '../theme';
 import type { Finding, Status } from '../api';
-import { Confirmation, Copy, Toasts, type Tone } from './bits';
+import { Confirmation, Copy, say, Toasts, type Tone } from './bits';
 import { Icon, Identicon, type IconName } from './icons';
 import { Nav, PAGES } from './nav';
 import { OldNote, SilentPill, silence } from './silence';
@@ -217,7 +217,7 @@ export function Shell({ children }: { children: ComponentChildren }) {
         <button type="button" class="icon-button" aria-label={`Colours: ${shades[theme.value]}. Change`} title={`Colours: ${shades[theme.value]}`} onClick={nextTheme}>
           <Icon name={theme.value as IconName} />
         </button>
-        <button type="button" class="icon-button" aria-label="Sign out" title="Sign out" onClick={() => void signOut()}>
+        <button type="button" class="icon-button" aria-label="Sign out" title="Sign out" onClick={() => void signOut().catch((failure: Error) => say(`Signing out failed, so the session may still be open: ${failure.message}`, 'bad'))}>
           <Icon name="out" />
         </button>
       </header>

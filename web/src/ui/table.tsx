@@ -88,6 +88,11 @@ export function Table<R>(props: Props<R>) {
   const [height, setHeight] = useState(600);
   const scroller = useRef<HTMLDivElement>(null);
   const held = useRef(false);
+  const [releases, setReleases] = useState(0);
+  const release = () => {
+    held.current = false;
+    setReleases(releases + 1);
+  };
   const places = useRef<{ key: string; ids: string[] }>({ key: '', ids: [] });
 
   useEffect(() => {
@@ -114,7 +119,7 @@ export function Table<R>(props: Props<R>) {
     const all = by ? rows.map((row) => ({ row, value: by(row) })).sort((a, b) => compare(a.value, b.value, order.down)).map(({ row }) => row) : rows;
     places.current = { key, ids: all.map(id) };
     return all;
-  }, [rows, columns, order]);
+  }, [rows, columns, order, releases]);
 
   const virtual = !wraps && sorted.length > WHOLE;
   const first = virtual ? Math.max(0, Math.min(Math.floor(top / ROW), sorted.length - 1) - BEYOND) : 0;
@@ -140,9 +145,9 @@ export function Table<R>(props: Props<R>) {
       tabIndex={0}
       onScroll={(event) => virtual && setTop(ROW * Math.floor(event.currentTarget.scrollTop / ROW))}
       onPointerEnter={() => (held.current = true)}
-      onPointerLeave={() => (held.current = false)}
+      onPointerLeave={release}
       onFocusIn={(event) => (held.current = event.target !== event.currentTarget)}
-      onFocusOut={() => (held.current = false)}
+      onFocusOut={(event) => !event.currentTarget.contains(event.relatedTarget as Node | null) && release()}
     >
       <table aria-rowcount={sorted.length + 1} class={`${onChoose ? 'choosable' : ''} ${wraps ? 'wraps' : ''}`}>
         <caption class="unseen">{label}</caption>

@@ -3,8 +3,8 @@ package durable;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -26,7 +26,7 @@ final class Floor implements Target {
   private final List<Server> servers = new ArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
   private final Queue<Ack> waiting = new ConcurrentLinkedQueue<>();
-  private OutputStream out;
+  private DataOutputStream out;
 
   Floor(Path dir, Path classes) {
     this.dir = dir;
@@ -35,25 +35,11 @@ final class Floor implements Target {
 
   @Override
   public void start(Sink sink) throws Exception {
-    String bin = System.getProperty("java.home") + "/bin/";
-    String keys = dir.resolve("keys.p12").toString();
-    Server.run(
-        dir,
-        List.of(
-            bin + "keytool",
-            "-genkeypair",
-            "-keyalg",
-            "EC",
-            "-dname",
-            "CN=floor",
-            "-storepass",
-            FloorServer.PASSWORD,
-            "-keystore",
-            keys));
+    String keys = SelfSignedKey.create(dir).toString();
     for (int i = 0; i < 3; i++) {
       List<String> command =
           List.of(
-              bin + "java",
+              System.getProperty("java.home") + "/bin/java",
               "-XX:+UseSerialGC",
               "-Xmx128m",
               "-cp",
@@ -67,7 +53,7 @@ final class Floor implements Target {
     sockets.add(consumer);
     Socket producer = FloorServer.dial(SocketFactory.getDefault(), FloorServer.PORT);
     sockets.add(producer);
-    out = new BufferedOutputStream(producer.getOutputStream(), BUFFER_BYTES);
+    out = new DataOutputStream(new BufferedOutputStream(producer.getOutputStream(), BUFFER_BYTES));
     FloorServer.inBackground(() -> consume(input(consumer), sink));
     FloorServer.inBackground(() -> readAcks(input(producer)));
   }
@@ -79,8 +65,9 @@ final class Floor implements Target {
   private static void consume(DataInputStream in, Sink sink) throws IOException {
     ByteBuffer body = ByteBuffer.allocate(Messages.SIZE);
     for (long order = 0; ; order++) {
-      in.readFully(body.array());
-      sink.got(body, order);
+      int size = in.readUnsignedShort();
+      in.readFully(body.array(), 0, size);
+      sink.got(body.clear().limit(size), order);
     }
   }
 
@@ -106,6 +93,7 @@ final class Floor implements Target {
   public void publish(Load load, byte[] body, Ack ack) {
     waiting.add(ack);
     try {
+      out.writeShort(body.length);
       out.write(body);
     } catch (IOException closed) {
       throw new UncheckedIOException(closed);

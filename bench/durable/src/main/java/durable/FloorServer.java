@@ -1,7 +1,5 @@
 package durable;
 
-import static durable.Messages.SIZE;
-
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.File;
@@ -33,6 +31,7 @@ import javax.net.ssl.TrustManagerFactory;
  * The least work that three JVMs can do for the promise that two disks have a message: hash it,
  * append it, fsync in groups, send the same bytes over TLS, and stream them to a consumer at a
  * follower. There is no index, duplicate check, gossip or recovery, so no real system is this fast.
+ * On the wire and on disk, each message follows its length in two bytes.
  */
 final class FloorServer {
 
@@ -40,9 +39,9 @@ final class FloorServer {
   static final int PORT = 24451;
 
   static final int CONSUMER_PORT = PORT + 3;
-  static final String PASSWORD = "benchmark";
 
   private static final int MAX_BATCH = 1024;
+  private static final int MAX_FRAME = Short.BYTES + Messages.SIZE;
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   private final MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
@@ -81,14 +80,13 @@ final class FloorServer {
     OutputStream acks = producer.getOutputStream();
     for (Socket follower : followers) {
       DataInputStream counts = new DataInputStream(follower.getInputStream());
-      inBackground(
-          () -> {
-            while (true) {
-              acknowledge(acks, 0, counts.readLong());
-            }
-          });
+      inBackground(() -> {
+        while (true) {
+          acknowledge(acks, 0, counts.readLong());
+        }
+      });
     }
-    byte[] batch = new byte[MAX_BATCH * SIZE];
+    byte[] batch = new byte[MAX_BATCH * MAX_FRAME];
     while (true) {
       int length = readMessages(producer.getInputStream(), batch);
       append(batch, length);
@@ -119,14 +117,13 @@ final class FloorServer {
             : OutputStream.nullOutputStream();
     // Reading ahead lets everything that arrives during an fsync share the next one.
     BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(MAX_BATCH);
-    inBackground(
-        () -> {
-          byte[] buffer = new byte[64 * SIZE];
-          while (true) {
-            received.put(Arrays.copyOf(buffer, readMessages(leader.getInputStream(), buffer)));
-          }
-        });
-    ByteBuffer batch = ByteBuffer.allocate(MAX_BATCH * SIZE);
+    inBackground(() -> {
+      byte[] buffer = new byte[64 * MAX_FRAME];
+      while (true) {
+        received.put(Arrays.copyOf(buffer, readMessages(leader.getInputStream(), buffer)));
+      }
+    });
+    ByteBuffer batch = ByteBuffer.allocate(MAX_BATCH * MAX_FRAME);
     while (true) {
       batch.clear().put(received.take());
       while (received.peek() instanceof byte[] next && next.length <= batch.remaining()) {
@@ -141,28 +138,47 @@ final class FloorServer {
 
   /** Reads the whole messages that are waiting, at least one, and returns their length. */
   private static int readMessages(InputStream in, byte[] buffer) throws IOException {
-    int length = in.read(buffer);
+    // The rest of the last message must fit too.
+    int length = in.read(buffer, 0, buffer.length - MAX_FRAME);
     if (length < 0) {
       throw new EOFException();
     }
-    return length + in.readNBytes(buffer, length, Math.floorMod(-length, SIZE));
+    for (int at = 0; at < length; ) {
+      length = fill(in, buffer, length, at + Short.BYTES);
+      at += Short.BYTES + sizeAt(buffer, at);
+      length = fill(in, buffer, length, at);
+    }
+    return length;
+  }
+
+  /** Reads until the buffer has at least the needed length, and returns its new length. */
+  private static int fill(InputStream in, byte[] buffer, int length, int needed)
+      throws IOException {
+    if (needed > length && in.readNBytes(buffer, length, needed - length) < needed - length) {
+      throw new EOFException();
+    }
+    return Math.max(length, needed);
+  }
+
+  private static int sizeAt(byte[] messages, int at) {
+    return (messages[at] & 0xff) << 8 | (messages[at + 1] & 0xff);
   }
 
   private void append(byte[] messages, int length) throws IOException {
-    for (int at = 0; at < length; at += SIZE) {
-      sha256.update(messages, at, SIZE);
+    for (int at = 0; at < length; at += Short.BYTES + sizeAt(messages, at)) {
+      sha256.update(messages, at + Short.BYTES, sizeAt(messages, at));
       sha256.digest();
+      appended++;
     }
     for (ByteBuffer rest = ByteBuffer.wrap(messages, 0, length); rest.hasRemaining(); ) {
       log.write(rest);
     }
-    appended += length / SIZE;
   }
 
   private static SSLContext tls(File file) throws Exception {
-    KeyStore store = KeyStore.getInstance(file, PASSWORD.toCharArray());
+    KeyStore store = KeyStore.getInstance(file, SelfSignedKey.PASSWORD.toCharArray());
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-    keys.init(store, PASSWORD.toCharArray());
+    keys.init(store, SelfSignedKey.PASSWORD.toCharArray());
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(store);
     SSLContext context = SSLContext.getInstance("TLSv1.3");
@@ -202,13 +218,12 @@ final class FloorServer {
   static void inBackground(Task task) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                task.run();
-              } catch (IOException | InterruptedException closed) {
-                // The other end has closed the connection.
-              }
-            });
+        .start(() -> {
+          try {
+            task.run();
+          } catch (IOException | InterruptedException closed) {
+            // The other end has closed the connection.
+          }
+        });
   }
 }

@@ -24,11 +24,15 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Three brokers, also controllers; the consumer reads from a follower (client.rack). */
+/**
+ * Three brokers, also controllers; the consumer reads from a follower (client.rack). Clients never
+ * use TLS, like those of Sorcha Peer on loopback.
+ */
 final class Kafka implements Target {
 
   private static final int CLIENT = 24301;
   private static final int CONTROLLER = 24311;
+  private static final int BROKER = 24321;
   private static final String TOPIC = "durable";
   private static final List<String> MANY_TOPICS =
       IntStream.range(0, Load.MANY_TOPICS).mapToObj(i -> "spread-" + i).toList();
@@ -36,8 +40,12 @@ final class Kafka implements Target {
   /** The top of the range that Confluent recommends for throughput. */
   private static final int BATCH_BYTES = 200_000;
 
+  private static final String PLAINTEXT_SETTINGS =
+      "listener.security.protocol.map=CLIENT:PLAINTEXT,CONTROLLER:PLAINTEXT,BROKER:PLAINTEXT\n";
+
   private final Path dir;
   private final Path libraries;
+  private final boolean usesTls;
   private final List<Server> servers = new ArrayList<>();
   private KafkaProducer<byte[], byte[]> immediate;
   private KafkaProducer<byte[], byte[]> lingering;
@@ -48,14 +56,19 @@ final class Kafka implements Target {
   private volatile Map<String, Double> fetchedFrom = Map.of();
   private String facts = "";
 
-  Kafka(Path dir, Path libraries) {
+  /**
+   * @param usesTls whether brokers and controllers use mutual TLS among themselves
+   */
+  Kafka(Path dir, Path libraries, boolean usesTls) {
     this.dir = dir;
     this.libraries = libraries;
+    this.usesTls = usesTls;
   }
 
   @Override
   public void start(Sink sink) throws Exception {
     String cluster = Uuid.randomUuid().toString();
+    String security = usesTls ? tlsSettings() : PLAINTEXT_SETTINGS;
     for (int i = 0; i < 3; i++) {
       Path own = dir.resolve("b" + i);
       Files.createDirectories(own);
@@ -68,23 +81,24 @@ final class Kafka implements Target {
           replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector
           controller.quorum.voters=0@127.0.0.1:%4$d,1@127.0.0.1:%5$d,2@127.0.0.1:%6$d
           controller.listener.names=CONTROLLER
-          listeners=PLAINTEXT://127.0.0.1:%2$d,CONTROLLER://127.0.0.1:%7$d
-          advertised.listeners=PLAINTEXT://127.0.0.1:%2$d
-          listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
-          inter.broker.listener.name=PLAINTEXT
+          listeners=CLIENT://127.0.0.1:%2$d,CONTROLLER://127.0.0.1:%7$d,BROKER://127.0.0.1:%8$d
+          advertised.listeners=CLIENT://127.0.0.1:%2$d,BROKER://127.0.0.1:%8$d
+          inter.broker.listener.name=BROKER
           log.dirs=%3$s
           offsets.topic.replication.factor=3
           transaction.state.log.replication.factor=3
           transaction.state.log.min.isr=2
           """
-              .formatted(
-                  i,
-                  CLIENT + i,
-                  own.resolve("data"),
-                  CONTROLLER,
-                  CONTROLLER + 1,
-                  CONTROLLER + 2,
-                  CONTROLLER + i));
+                  .formatted(
+                      i,
+                      CLIENT + i,
+                      own.resolve("data"),
+                      CONTROLLER,
+                      CONTROLLER + 1,
+                      CONTROLLER + 2,
+                      CONTROLLER + i,
+                      BROKER + i)
+              + security);
       Files.writeString(
           own.resolve("log4j2.properties"),
           "rootLogger.level=warn\nrootLogger.appenderRef.c.ref=c\n"
@@ -118,10 +132,25 @@ final class Kafka implements Target {
         "kafka "
             + version()
             + ", flush.messages=1"
+            + (usesTls ? ", TLS between the servers" : "")
             + "; leader b"
             + leader
             + ", consumer prefers b"
             + other;
+  }
+
+  private String tlsSettings() throws IOException, InterruptedException {
+    return """
+    listener.security.protocol.map=CLIENT:PLAINTEXT,CONTROLLER:SSL,BROKER:SSL
+    ssl.client.auth=required
+    ssl.keystore.type=PKCS12
+    ssl.keystore.location=%1$s
+    ssl.keystore.password=%2$s
+    ssl.truststore.type=PKCS12
+    ssl.truststore.location=%1$s
+    ssl.truststore.password=%2$s
+    """
+        .formatted(SelfSignedKey.create(dir), SelfSignedKey.PASSWORD);
   }
 
   private static KafkaProducer<byte[], byte[]> producer(int broker, int lingerMillis) {
@@ -231,13 +260,11 @@ final class Kafka implements Target {
       Map<String, Double> bytes = new HashMap<>();
       consumer
           .metrics()
-          .forEach(
-              (name, metric) -> {
-                if (name.name().equals("incoming-byte-total")
-                    && name.tags().containsKey("node-id")) {
-                  bytes.put(name.tags().get("node-id"), (Double) metric.metricValue());
-                }
-              });
+          .forEach((name, metric) -> {
+            if (name.name().equals("incoming-byte-total") && name.tags().containsKey("node-id")) {
+              bytes.put(name.tags().get("node-id"), (Double) metric.metricValue());
+            }
+          });
       fetchedFrom = bytes;
     }
   }

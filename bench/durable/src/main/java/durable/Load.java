@@ -10,6 +10,11 @@ record Load(String how, Pace pace, int amount) {
 
   static final int MANY_TOPICS = 200;
 
+  /** Prefixes for plain transactions where the other loads are messages. */
+  static final String JAVA = "java-";
+
+  static final String GRPC = "grpc-";
+
   /** What decides when the next message is sent. */
   enum Pace {
     /** A fixed number of messages is in flight. */

@@ -27,7 +27,7 @@ final class Loader {
   private final Target target;
   private final Map<Integer, Messages> loads = new ConcurrentHashMap<>();
   private final AtomicLong disorder = new AtomicLong();
-  private long lastOrder = -1;
+  private volatile long lastOrder = -1;
 
   Loader(Target target) {
     this.target = target;
@@ -84,6 +84,8 @@ final class Loader {
   }
 
   Row measure(Load load, double seconds, Step afterwards) throws Exception {
+    target.prepare(load);
+    lastOrder = -1;
     List<Server> servers = running();
     target.refusals();
     long disorderBefore = disorder.get();

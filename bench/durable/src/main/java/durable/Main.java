@@ -35,11 +35,11 @@ public final class Main {
         Report.print(Trial.RESULTS);
         return isComplete ? 0 : 1;
       }
-      case "topics" -> {
+      case "libraries" -> {
         if (args.isEmpty()) {
           Files.deleteIfExists(Trial.RESULTS);
         }
-        TopicComparison.run(rounds(), args);
+        LibraryComparison.run(rounds(), args);
         Trial.cleanUp();
         Report.print(Trial.RESULTS);
       }

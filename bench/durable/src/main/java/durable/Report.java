@@ -1,6 +1,7 @@
 package durable;
 
 import static durable.Comparison.OURS;
+import static durable.LibraryComparison.LIBRARIES;
 import static durable.Main.say;
 
 import java.io.IOException;
@@ -124,7 +125,7 @@ final class Report {
     for (String row : List.of(Comparison.FEW, Comparison.MANY, Comparison.SINGLE)) {
       ratio(row, "the floor", rate(row, Comparison.FLOOR));
     }
-    printTopicRatios();
+    printLibraryRatios();
     printBaselineRatios();
     for (Row row : groups.getOrDefault(new Key(Comparison.OVERLOAD, OURS), List.of())) {
       String recovery = row.text("recovery_s");
@@ -136,45 +137,37 @@ final class Report {
     }
   }
 
-  private void printTopicRatios() {
-    String few = Comparison.FEW;
-    String many = Comparison.MANY;
-    topicRatio(many, "Kafka", rate(many, "kafka"));
-    topicRatio(many, "the floor", rate(many, Comparison.FLOOR));
-    topicRatio(
-        few, "the better of etcd and Kafka", Math.max(rate(few, "etcd"), rate(few, "kafka")));
-    topicRatio(TopicComparison.SMALL, "Kafka", rate(TopicComparison.SMALL, "kafka"));
-    topicRatio(TopicComparison.SPREAD, "Kafka", rate(TopicComparison.SPREAD, "kafka"));
-    for (String row :
-        List.of(
-            TopicComparison.KEYED,
-            TopicComparison.SPREAD,
-            TopicComparison.TYPESCRIPT,
-            TopicComparison.PYTHON)) {
-      topicRatio(row, "topics, " + many, rate(many, TopicComparison.TOPICS));
+  private void printLibraryRatios() {
+    for (Key key : groups.keySet()) {
+      if (key.system().equals(LIBRARIES)) {
+        String row = key.row().replace(LibraryComparison.TRANSACTIONS, "");
+        for (String other : List.of("kafka", "kafka-tls", Comparison.FLOOR)) {
+          libraryRatio(key.row(), other, rate(row, other));
+        }
+        printRatio(
+            key.row() + ", as handled by the consumer",
+            "its producer",
+            median(groups.get(key), "handled_per_s") / rate(key.row(), LIBRARIES));
+      }
     }
-    topicRatio(Comparison.SINGLE, "Kafka", rate(Comparison.SINGLE, "kafka"));
-    topicRatio(Comparison.SINGLE, "plain transactions", rate(Comparison.SINGLE, OURS));
+    libraryRatio(LibraryComparison.CUSTODY, "gRPC", rate(LibraryComparison.GRPC, LIBRARIES));
+    for (String language : List.of(LibraryComparison.TYPESCRIPT, LibraryComparison.PYTHON)) {
+      libraryRatio(
+          LibraryComparison.TRANSACTIONS + language,
+          "messages",
+          rate("messages, " + language, LIBRARIES));
+    }
   }
 
   private void printBaselineRatios() {
     for (String row : groups.keySet().stream().map(Key::row).distinct().toList()) {
-      ratio(row, "the baseline", rate(row, TopicComparison.BASELINE));
-      topicRatio(row, "the baseline", rate(row, TopicComparison.BASELINE_TOPICS));
+      ratio(row, "the baseline", rate(row, LibraryComparison.BASELINE));
+      libraryRatio(row, "the baseline", rate(row, LibraryComparison.BASELINE_LIBRARIES));
     }
-    printRatio(
-        "topics, " + TopicComparison.SMALL + ", as handled by the consumer",
-        "the baseline",
-        smallHandled(TopicComparison.TOPICS) / smallHandled(TopicComparison.BASELINE_TOPICS));
   }
 
-  private double smallHandled(String system) {
-    return median(
-        groups.getOrDefault(new Key(TopicComparison.SMALL, system), List.of()), "handled_per_s");
-  }
-
-  private void topicRatio(String row, String against, double theirs) {
-    printRatio("topics, " + row, against, rate(row, TopicComparison.TOPICS) / theirs);
+  private void libraryRatio(String row, String against, double theirs) {
+    printRatio(row, against, rate(row, LIBRARIES) / theirs);
   }
 
   private void ratio(String row, String against, double theirs) {

@@ -55,7 +55,7 @@ final class Sorcha implements Target {
 
   private static final int MAX_BATCH = 256;
 
-  private final boolean usesTopics;
+  private final boolean usesLibrary;
   private final Path dir;
   private final String program;
   private final Path config;
@@ -76,7 +76,10 @@ final class Sorcha implements Target {
   private ClientCallStreamObserver<SubmitRequest> stream;
   private ClientCallStreamObserver<SubmitBatchRequest> batches;
   private NodeServiceGrpc.NodeServiceStub submits;
-  private SorchaTopic topic;
+  private SorchaLibrary library;
+  private Sink consumer;
+  private AutoCloseable reading = () -> {};
+  private String readingFor;
   private String token = "";
 
   /** A message that waits for its response. */
@@ -96,13 +99,13 @@ final class Sorcha implements Target {
   }
 
   /**
-   * @param usesTopics whether messages go through a topic instead of being transactions
+   * @param usesLibrary whether loads are messages in topics, unless their prefix says otherwise
    * @param program start script
    * @param environment variables of the first node
    */
   Sorcha(
-      Path dir, String program, Path config, Map<String, String> environment, boolean usesTopics) {
-    this.usesTopics = usesTopics;
+      Path dir, String program, Path config, Map<String, String> environment, boolean usesLibrary) {
+    this.usesLibrary = usesLibrary;
     this.dir = dir;
     this.program = program;
     this.config = config;
@@ -181,9 +184,41 @@ final class Sorcha implements Target {
 
   /** Reads a node's deliveries from the beginning, until the caller closes the result. */
   AutoCloseable read(int node, Sink sink) {
+    return read(node, 0, sink);
+  }
+
+  private AutoCloseable read(int node, long after, Sink sink) {
     var context = Context.current().withCancellation();
-    context.run(() -> subscribe(stubs.get(node), sink));
+    context.run(() -> subscribe(stubs.get(node), after, sink));
     return context;
+  }
+
+  /** Lets the consumer use the same interface as the producer. */
+  @Override
+  public void prepare(Load load) throws Exception {
+    String prefix = prefixOf(load);
+    if (usesLibrary && !prefix.equals(readingFor)) {
+      stopReading();
+      reading =
+          switch (prefix) {
+            case Load.GRPC -> read(1, status(1).getLastSequence(), consumer);
+            case Load.JAVA -> library.readTransactions(consumer);
+            default -> library.readMessages(consumer);
+          };
+      readingFor = prefix;
+    }
+  }
+
+  private static String prefixOf(Load load) {
+    return load.how().startsWith(Load.GRPC)
+        ? Load.GRPC
+        : load.how().startsWith(Load.JAVA) ? Load.JAVA : "";
+  }
+
+  void stopReading() throws Exception {
+    reading.close();
+    reading = () -> {};
+    readingFor = null;
   }
 
   private void connect(int node, int port, String secret, Sink sink) throws IOException {
@@ -203,10 +238,11 @@ final class Sorcha implements Target {
       batches =
           (ClientCallStreamObserver<SubmitBatchRequest>)
               submits.submitBatches(new BatchResponses());
-    } else if (node == 1 && usesTopics) {
-      topic = new SorchaTopic(dataFolder(0), dataFolder(1), sink);
+    } else if (node == 1 && usesLibrary) {
+      library = new SorchaLibrary(dataFolder(0), dataFolder(1));
+      consumer = sink;
     } else if (node == 1) {
-      subscribe(stub, sink);
+      subscribe(stub, 0, sink);
     }
   }
 
@@ -235,9 +271,9 @@ final class Sorcha implements Target {
     throw new IllegalStateException("the nodes have no links after 30 s");
   }
 
-  private static void subscribe(NodeServiceGrpc.NodeServiceStub node, Sink sink) {
+  private static void subscribe(NodeServiceGrpc.NodeServiceStub node, long after, Sink sink) {
     node.subscribeBatches(
-        SubscribeRequest.newBuilder().setAfter(0).build(),
+        SubscribeRequest.newBuilder().setAfter(after).build(),
         new Grpc.Incoming<SubscribeBatchResponse>("subscription") {
           @Override
           public void onNext(SubscribeBatchResponse response) {
@@ -270,8 +306,10 @@ final class Sorcha implements Target {
     String how = load.how();
     int copies = how.endsWith("custody") ? 3 : how.endsWith("two-copies") ? 2 : 0;
     Submission submission = new Submission(copies, body, ack);
-    if (usesTopics) {
-      topic.publish(load, copies, body, ack);
+    if (usesLibrary && how.startsWith(Load.JAVA)) {
+      library.submit(copies, body, ack);
+    } else if (usesLibrary && !how.startsWith(Load.GRPC)) {
+      library.publish(load, copies, body, ack);
     } else if (how.startsWith("http")) {
       post(copies, body, ack);
     } else if (how.startsWith("call-")) {
@@ -427,8 +465,8 @@ final class Sorcha implements Target {
 
   @Override
   public void close() throws Exception {
-    if (topic != null) {
-      topic.close();
+    if (library != null) {
+      library.close();
     }
     timer.shutdownNow();
     http.shutdownNow();

@@ -28,6 +28,9 @@ interface Target extends AutoCloseable {
   /** Returns the version, and where producer and consumer are connected. */
   String facts() throws Exception;
 
+  /** Gets ready for a load, after the consumer has had its time for the previous one. */
+  default void prepare(Load load) throws Exception {}
+
   /** Sends one message without waiting for its acknowledgement. One thread calls this. */
   void publish(Load load, byte[] body, Ack ack);
 

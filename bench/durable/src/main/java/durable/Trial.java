@@ -64,20 +64,20 @@ final class Trial implements AutoCloseable {
     Path built = WORK.resolve("harness/target");
     return switch (system) {
       case Comparison.OURS -> nodes(dir, "SORCHA_PEER", environment, false);
-      case TopicComparison.TOPICS -> nodes(dir, "SORCHA_PEER", environment, true);
-      case TopicComparison.BASELINE -> nodes(dir, "SORCHA_BASELINE", environment, false);
-      case TopicComparison.BASELINE_TOPICS -> nodes(dir, "SORCHA_BASELINE", environment, true);
+      case LibraryComparison.LIBRARIES -> nodes(dir, "SORCHA_PEER", environment, true);
+      case LibraryComparison.BASELINE -> nodes(dir, "SORCHA_BASELINE", environment, false);
+      case LibraryComparison.BASELINE_LIBRARIES -> nodes(dir, "SORCHA_BASELINE", environment, true);
       case Comparison.FLOOR -> new Floor(dir, built.resolve("classes"));
       case "etcd" -> new Etcd(dir, program("ETCD"));
-      case "kafka" -> new Kafka(dir, built.resolve("lib"));
+      case "kafka", "kafka-tls" -> new Kafka(dir, built.resolve("lib"), system.endsWith("-tls"));
       default -> throw new IllegalArgumentException("no system " + system);
     };
   }
 
   private static Sorcha nodes(
-      Path dir, String variable, Map<String, String> environment, boolean usesTopics) {
-    Path config = HOME.resolve(usesTopics ? "pruning.yaml" : "quiet.yaml");
-    return new Sorcha(dir, program(variable), config, environment, usesTopics);
+      Path dir, String variable, Map<String, String> environment, boolean usesLibrary) {
+    Path config = HOME.resolve(usesLibrary ? "pruning.yaml" : "quiet.yaml");
+    return new Sorcha(dir, program(variable), config, environment, usesLibrary);
   }
 
   private static String program(String variable) {

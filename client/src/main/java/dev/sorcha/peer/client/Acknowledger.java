@@ -39,6 +39,8 @@ final class Acknowledger {
   /** The sequence of the newest retry. The node sends one at a time. */
   private volatile long retry = -1;
 
+  private volatile int lastCount;
+
   private static final class Batch {
     private final TreeSet<Long> retries = new TreeSet<>();
     private final CompletableFuture<Void> written = new CompletableFuture<>();
@@ -111,6 +113,11 @@ final class Acknowledger {
     }
   }
 
+  /** Returns how many acknowledgements have shared the last request. */
+  int lastCount() {
+    return lastCount;
+  }
+
   /** Ends the wait of the acknowledgements made so far. */
   void sendDeferred() {
     synchronized (this) {
@@ -134,13 +141,14 @@ final class Acknowledger {
       }
       first = batches.get(0);
       first.isSent = true;
+      lastCount = first.count;
       nextSendNanos = System.nanoTime() + minInterval.toNanos();
     }
     send(first);
   }
 
   private Batch newest() {
-    return batches.get(batches.size() - 1);
+    return batches.getLast();
   }
 
   private CompletableFuture<?> request(Batch batch) {
@@ -155,7 +163,7 @@ final class Acknowledger {
 
   private void send(Batch batch) {
     CompletableFuture<Object> response = retrier.retried(() -> request(batch));
-    var unused =
+    var _ =
         response.whenComplete((value, failure) -> {
           synchronized (this) {
             batches.remove(0);

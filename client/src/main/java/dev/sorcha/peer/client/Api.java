@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -88,10 +89,30 @@ final class Api {
   }
 
   CompletableFuture<@Nullable Object> post(String path, byte[] body, Map<String, String> headers) {
+    return post(path, body, headers, head -> {});
+  }
+
+  /** Also passes the headers of the answer on, without waiting for its document. */
+  CompletableFuture<@Nullable Object> post(
+      String path,
+      byte[] body,
+      Map<String, String> headers,
+      java.util.function.Consumer<HttpHeaders> onHead) {
     return send(
         new Call("POST", path, BodyPublishers.ofByteArray(body), headers),
-        this::wholeBody,
+        response -> {
+          onHead.accept(response.headers());
+          return wholeBody(response);
+        },
         answer -> Json.parse(text(answer.body())));
+  }
+
+  /** Sends a document, and reads a binary response. */
+  <T> CompletableFuture<T> postForBytes(String path, byte[] body, Function<byte[], T> reader) {
+    return send(
+        new Call("POST", path, BodyPublishers.ofByteArray(body), Map.of()),
+        this::wholeBody,
+        answer -> reader.apply(answer.body()));
   }
 
   /** Sends a document with any method, and returns the document of the response. */
@@ -197,13 +218,13 @@ final class Api {
               .exception());
       return;
     }
-    var unusedCancellation =
+    var _ =
         result.whenComplete((value, failure) -> {
           if (result.isCancelled()) {
             sent.cancel(true);
           }
         });
-    var unused =
+    var _ =
         sent.whenCompleteAsync(
             (response, failure) -> {
               try {
@@ -238,8 +259,8 @@ final class Api {
               inTime.complete(true);
               return handler.apply(response);
             });
-    var unusedEnd = sent.whenComplete((response, failure) -> inTime.complete(true));
-    var unusedTimer =
+    var _ = sent.whenComplete((response, failure) -> inTime.complete(true));
+    var _ =
         inTime
             .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
             .thenAccept(arrived -> {

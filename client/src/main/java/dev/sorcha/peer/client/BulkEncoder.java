@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes the binary body of {@code POST /messages}, which {@code docs/reference/messages.md}
+ * Writes the binary body of {@code POST /messages}, which {@code design/client-protocol.md}
  * describes.
  */
 final class BulkEncoder {

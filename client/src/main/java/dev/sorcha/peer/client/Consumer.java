@@ -1,6 +1,6 @@
 package dev.sorcha.peer.client;
 
-/** Passes the deliveries of a subscriber to a handler; see {@link NamedSubscriber#consume}. */
+/** A running handler, as of {@link NamedSubscriber#consume} or {@link Peer#validate}. */
 public interface Consumer extends AutoCloseable {
 
   /**

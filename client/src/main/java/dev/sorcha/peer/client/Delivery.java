@@ -48,9 +48,12 @@ public final class Delivery {
 
   /** Creates a delivery of these bytes, for example to test a handler. It computes the hash. */
   public static Delivery of(long sequence, byte[] bytes) {
+    return of(sequence, HexFormat.of().formatHex(newDigest().digest(bytes)), bytes);
+  }
+
+  static MessageDigest newDigest() {
     try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-      return of(sequence, HexFormat.of().formatHex(hash), bytes);
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException(impossible);
     }

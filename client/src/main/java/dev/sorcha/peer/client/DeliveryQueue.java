@@ -105,6 +105,10 @@ final class DeliveryQueue {
     notifyAll();
   }
 
+  synchronized boolean hasRetry() {
+    return entries.values().stream().anyMatch(entry -> entry.delivery.isRetry());
+  }
+
   synchronized void addGap(Gap gap) {
     pendingGap = Optional.of(new PendingGap(gap));
     notifyAll();

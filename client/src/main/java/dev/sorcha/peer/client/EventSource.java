@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +16,10 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads deliveries from the node's event stream, which follows the window of a named subscriber,
- * and their bytes beside it.
+ * and beside it the bytes that the events lack.
  */
 final class EventSource implements NodeCalls.Source {
 
@@ -28,11 +28,11 @@ final class EventSource implements NodeCalls.Source {
   /** The node sends a line every ten seconds. */
   private static final long MAX_SILENCE_MILLIS = 30_000;
 
-  /** Events beyond which no more are read: the node's window. */
-  private static final int MAX_ROWS = 256;
+  /** Events beyond which no more are read: the most transactions in a page. */
+  private static final int MAX_ROWS = 1_024;
 
-  /** The largest window of a shared stream, and so the most events before its last one. */
-  private static final int MAX_PREFETCH = 1_024;
+  /** The largest window of a stream, and so the most events before its last one. */
+  private static final int MAX_WINDOW = 16_384;
 
   /** Bodies fetched at a time, where they do not come together. */
   private static final int MAX_FETCHES = 16;
@@ -48,16 +48,14 @@ final class EventSource implements NodeCalls.Source {
   private final boolean withEnvelopes;
   private final EventReader lines;
 
-  /** Events of which the application has no bytes yet. */
+  /** The events of transactions that the application has not got yet. */
   private final Deque<Row> rows = new ArrayDeque<>();
 
   /** Messages, whose events have their content. */
   private final Deque<Delivery> messages = new ArrayDeque<>();
 
-  private long messageBytes;
-
-  /** The last message, until a sign of life shows that the node has ended its batch. */
-  private @Nullable Delivery previous;
+  /** The bytes in the rows and the messages. */
+  private long heldBytes;
 
   private Optional<Gap> pendingGap = Optional.empty();
 
@@ -94,7 +92,8 @@ final class EventSource implements NodeCalls.Source {
       String from,
       Instant receivedAt,
       boolean isRetry,
-      long rewoundAt) {
+      long rewoundAt,
+      Optional<byte[]> body) {
 
     Delivery with(byte[] bytes) {
       return Delivery.of(sequence, hash, bytes)
@@ -156,14 +155,32 @@ final class EventSource implements NodeCalls.Source {
       }
       return List.of();
     }
+    if (rows.getFirst().body().isPresent()) {
+      return takeWithBodies(max);
+    }
     List<Delivery> found = rows.getFirst().isRetry() ? List.of() : page(Math.min(max, rows.size()));
     return found.isEmpty() ? oneByOne(max) : found;
+  }
+
+  private List<Delivery> takeWithBodies(long max) {
+    List<Delivery> taken = new ArrayList<>();
+    while (!rows.isEmpty() && rows.getFirst().body().isPresent() && taken.size() < max) {
+      Row row = takeRow();
+      taken.add(row.with(row.body().orElseThrow()));
+    }
+    return taken;
+  }
+
+  private Row takeRow() {
+    Row row = rows.removeFirst();
+    heldBytes -= row.body().map(body -> body.length).orElse(0);
+    return row;
   }
 
   private List<Delivery> takeMessages(long max) {
     List<Delivery> taken = new ArrayList<>();
     while (!messages.isEmpty() && taken.size() < max) {
-      messageBytes -= messages.getFirst().bytes().length;
+      heldBytes -= messages.getFirst().bytes().length;
       taken.add(messages.removeFirst());
     }
     return taken;
@@ -182,13 +199,13 @@ final class EventSource implements NodeCalls.Source {
   }
 
   private boolean hasRoom(int maxEvents) {
-    return stop.isEmpty() && rows.size() + messages.size() < maxEvents && messageBytes < MAX_BYTES;
+    return stop.isEmpty() && rows.size() + messages.size() < maxEvents && heldBytes < MAX_BYTES;
   }
 
   @Override
   public void requireOpen() {
     try {
-      while (hasRoom(MAX_PREFETCH + 1) && lines.ready()) {
+      while (hasRoom(MAX_WINDOW + 1) && lines.ready()) {
         read();
       }
     } catch (IOException broken) {
@@ -221,10 +238,10 @@ final class EventSource implements NodeCalls.Source {
           // The node's disk was rolled back after it sent the event.
           break;
         }
-        next.add(rows.removeFirst().with(each.bytes()));
+        next.add(takeRow().with(each.bytes()));
       }
     }
-    return next;
+    return Collections.unmodifiableList(next);
   }
 
   private List<Delivery> oneByOne(long max) {
@@ -232,7 +249,7 @@ final class EventSource implements NodeCalls.Source {
     long bytes = 0;
     do {
       bytes += rows.getFirst().sizeBytes();
-      fetched.add(fetch(rows.removeFirst()));
+      fetched.add(fetch(takeRow()));
     } while (!rows.isEmpty()
         && fetched.size() < Math.min(max, MAX_FETCHES)
         && bytes + rows.getFirst().sizeBytes() <= MAX_BYTES);
@@ -263,8 +280,6 @@ final class EventSource implements NodeCalls.Source {
       heardNanos = System.nanoTime();
       if (line.isEmpty()) {
         dispatch();
-      } else if (line.startsWith(":")) {
-        previous = null;
       } else if (line.startsWith("event:")) {
         event = line.substring(line.startsWith("event: ") ? 7 : 6);
       } else if (line.startsWith("bytes:")) {
@@ -298,21 +313,25 @@ final class EventSource implements NodeCalls.Source {
               Json.text(row, "from", ""),
               Instant.ofEpochMilli(Json.number(row, "receivedAt", 0)),
               Json.flag(row, "retry"),
-              Json.number(row, "rewoundAt", 0)));
+              Json.number(row, "rewoundAt", 0),
+              // Beyond the limit, the events are still read, in order to see the stream's end.
+              raw.filter(body -> heldBytes + body.length < MAX_BYTES)));
+      heldBytes += rows.getLast().body().map(body -> body.length).orElse(0);
       if (rows.getLast().gap().isPresent()) {
         pendingGap = Optional.empty();
       }
-    } else if (type.equals("message")) {
-      Map<?, ?> message = Json.object(json);
+    } else if (type.equals("message") || type.equals("block")) {
+      Map<?, ?> first = Json.object(json);
       byte[] bytes = raw.orElseThrow(() -> new IOException("a message lacks its payload"));
-      add(Message.of(message, bytes), Json.number(message, "rewoundAt", 0));
+      long rewoundAt = Json.number(first, "rewoundAt", 0);
+      for (Message message :
+          type.equals("block")
+              ? MessageBlock.parse(first, bytes)
+              : List.of(Message.of(first, bytes))) {
+        add(message, rewoundAt);
+      }
     } else if (type.equals("withheld")) {
       onWithheld(Json.object(json));
-    } else if (type.equals("next")) {
-      if (previous == null || raw.isEmpty()) {
-        throw new IOException("a shortened message lacks its payload or its predecessor");
-      }
-      add(previous.message().orElseThrow().next(json.strip(), raw.get()), previous.rewoundAt());
     } else if (type.equals("gap")) {
       pendingGap = Gap.of(Json.object(json));
     } else if (LAST_EVENTS.contains(type)) {
@@ -342,9 +361,8 @@ final class EventSource implements NodeCalls.Source {
   private void add(Message message, long rewoundAt) {
     passedThrough = 0;
     hasPassedGap = false;
-    previous = Delivery.of(message).withRewoundAt(rewoundAt);
-    messages.add(previous);
-    messageBytes += message.bytes().length;
+    messages.add(Delivery.of(message).withRewoundAt(rewoundAt));
+    heldBytes += message.bytes().length;
     if (message.gap().isPresent()) {
       pendingGap = Optional.empty();
     }

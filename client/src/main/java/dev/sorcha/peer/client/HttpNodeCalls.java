@@ -35,18 +35,25 @@ final class HttpNodeCalls implements NodeCalls {
 
   @Override
   public CompletableFuture<Receipt> submit(byte[] transaction, Wait wait, String traceparent) {
-    Map<String, String> headers =
-        traceparent.isEmpty() ? Map.of() : Map.of("traceparent", traceparent);
-    return api.post(TRANSACTIONS + wait.query(), transaction, headers)
+    return api.post(TRANSACTIONS + wait.query(), transaction, traceHeader(traceparent))
         .thenCompose(HttpNodeCalls::receipt);
   }
 
+  private static Map<String, String> traceHeader(String traceparent) {
+    return traceparent.isEmpty() ? Map.of() : Map.of("traceparent", traceparent);
+  }
+
   @Override
-  public CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(List<byte[]> transactions) {
+  public CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(
+      List<byte[]> transactions, Wait wait, String traceparent, Runnable onStored) {
     ByteBuffer batch =
         ByteBuffer.allocate(transactions.stream().mapToInt(it -> Integer.BYTES + it.length).sum());
     transactions.forEach(each -> batch.putInt(each.length).put(each));
-    return api.post(TRANSACTIONS + "/batch", batch.array())
+    return api.post(
+            TRANSACTIONS + "/batch" + wait.query(),
+            batch.array(),
+            traceHeader(traceparent),
+            head -> head.firstValue("Sorcha-Stored").ifPresent(all -> onStored.run()))
         .thenApply(response -> {
           if (response instanceof List<?> outcomes && outcomes.size() == transactions.size()) {
             return outcomes.stream().map(HttpNodeCalls::receipt).toList();
@@ -148,7 +155,7 @@ final class HttpNodeCalls implements NodeCalls {
 
   @Override
   public CompletableFuture<TransactionStatus> status(String hash) {
-    return get(hash, "/status")
+    return get(hash, "/status?ask=false")
         .thenApply(HttpNodeCalls::members)
         .thenApply(status ->
             new TransactionStatus(
@@ -169,12 +176,12 @@ final class HttpNodeCalls implements NodeCalls {
   public Source open(Query query) {
     String route =
         query.topics().isEmpty()
-            ? "transactions/stream?gaps=true&"
+            ? "transactions/stream?raw=true&gaps=true&"
             : "messages/stream?topics="
                 + query.topics()
                 + "&strangers="
                 + query.withStrangers()
-                + "&raw=true&compact=true&gaps=true&";
+                + "&raw=true&blocks=true&gaps=true&";
     if (!query.terms().accepted().isEmpty()) {
       route += "accept=" + String.join(",", query.terms().words()) + "&";
     }
@@ -202,8 +209,9 @@ final class HttpNodeCalls implements NodeCalls {
               + query.prefetch()
               + "&ackSeconds="
               + query.ackTimeout().toSeconds();
-    } else if (query.window() != Query.DEFAULT_WINDOW) {
-      route += "&window=" + query.window();
+    } else {
+      route +=
+          query.window() == Query.AUTO_WINDOW ? "&autoWindow=true" : "&window=" + query.window();
     }
     return events(route, query);
   }
@@ -270,19 +278,20 @@ final class HttpNodeCalls implements NodeCalls {
 
   @Override
   public CompletableFuture<?> judge(String hash, Verdict verdict) {
-    return postVerdict(hash, verdict, false);
+    return post(
+        SUBSCRIBERS + "/" + verdict.subscriber() + "/verdicts",
+        "{\"hash\":%s,\"accepted\":%s,\"reason\":%s}"
+            .formatted(Json.quote(hash), verdict.accepted(), Json.quote(verdict.reason())));
   }
 
   @Override
-  public CompletableFuture<?> giveUp(String hash, Verdict verdict) {
-    return postVerdict(hash, verdict, true);
+  public CompletableFuture<List<Unjudged>> exchangeVerdicts(List<Judgement> verdicts, int limit) {
+    return new HttpValidation(api).exchange(verdicts, limit);
   }
 
-  private CompletableFuture<?> postVerdict(String hash, Verdict verdict, boolean gaveUp) {
-    return post(
-        SUBSCRIBERS + "/" + verdict.subscriber() + "/verdicts?gaveUp=" + gaveUp,
-        "{\"hash\":%s,\"accepted\":%s,\"reason\":%s}"
-            .formatted(Json.quote(hash), verdict.accepted(), Json.quote(verdict.reason())));
+  @Override
+  public CompletableFuture<byte[]> findUnjudged(String hash) {
+    return new HttpValidation(api).find(hash);
   }
 
   @Override

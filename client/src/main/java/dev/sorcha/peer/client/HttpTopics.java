@@ -61,7 +61,7 @@ final class HttpTopics {
     boolean waits = wait.nodes() > 1;
     CompletableFuture<String> firstLine = new CompletableFuture<>();
     if (waits) {
-      var unused = firstLine.thenAccept(line -> onStored.accept(outcomesOf(line, batches)));
+      var _ = firstLine.thenAccept(line -> onStored.accept(outcomesOf(line, batches)));
     }
     return api.postForLines(
             "/api/v1/messages" + wait.query(), BulkEncoder.encode(batches), firstLine)

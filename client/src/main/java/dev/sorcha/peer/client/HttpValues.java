@@ -97,7 +97,7 @@ final class HttpValues {
             failure == null
                 ? parse.apply(Json.object(new String(body, UTF_8)))
                 : onRefusal.apply(Api.refusal(failure)));
-    var unused = result.whenComplete((table, failure) -> request.cancel(true));
+    var _ = result.whenComplete((table, failure) -> request.cancel(true));
     return result;
   }
 

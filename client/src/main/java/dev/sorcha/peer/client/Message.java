@@ -219,7 +219,7 @@ public record Message(
         deadline != 0 && Json.flag(json, "expired"));
   }
 
-  /** Returns the next message of the same request, which has the same headers and deadline. */
+  /** Returns the next message of a block, which shares all but its ID, payload and numbers. */
   Message next(String nextId, byte[] payload) {
     return new Message(
         position + 1,

@@ -11,12 +11,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /**
- * A subscriber whose cursor the node keeps under a name. The node sends 256 transactions beyond the
- * last acknowledged one, and repeats these after an interruption. Any thread may use it. It is
- * immutable: the methods that set an option return a copy.
+ * A subscriber whose cursor the node keeps under a name. The node sends a {@linkplain #window
+ * window} of transactions beyond the last acknowledged one, and repeats these after an
+ * interruption. Any thread may use it. It is immutable: the methods that set an option return a
+ * copy.
  */
 public final class NamedSubscriber {
 
+  private static final int MIN_WINDOW = 256;
+  private static final int MAX_WINDOW = 16_384;
   private static final int DEFAULT_PREFETCH = 32;
   private static final int MAX_PREFETCH = 1_024;
   private static final Duration DEFAULT_ACK_TIMEOUT = Duration.ofSeconds(30);
@@ -330,14 +333,34 @@ public final class NamedSubscriber {
     return client.changeTopics(name(), query.topics(), query.withStrangers());
   }
 
-  NamedSubscriber window(int messages) {
+  /**
+   * Fixes how many deliveries the node sends beyond the last acknowledged one, and so the most that
+   * a crash repeats. By default these are 256, plus as many as were acknowledged in the last
+   * second, up to 16,384. A shared subscriber ignores it.
+   *
+   * @param deliveries 256 to 16,384
+   */
+  public NamedSubscriber window(int deliveries) {
+    if (deliveries < MIN_WINDOW || deliveries > MAX_WINDOW) {
+      throw new IllegalArgumentException(
+          "window: " + deliveries + " (expected: " + MIN_WINDOW + " to " + MAX_WINDOW + ")");
+    }
     return new NamedSubscriber(
-        client, query.withWindow(messages), policy, gapListener, errorListener, isAcceptChosen);
+        client, query.withWindow(deliveries), policy, gapListener, errorListener, isAcceptChosen);
   }
 
-  /** Half of the window stays free, so that the stream continues during the request. */
-  int maxDeferredAcknowledgements() {
-    return query.isShared() || query.topics().isEmpty() ? 0 : query.window() / 2;
+  /**
+   * A part of the window stays free, so that the stream continues during the request.
+   *
+   * @param previous the number of deliveries that the last request acknowledged
+   */
+  int maxDeferredAcknowledgements(int previous) {
+    if (query.isShared()) {
+      return 0;
+    }
+    return query.window() == NodeCalls.Query.AUTO_WINDOW
+        ? Math.min(MIN_WINDOW / 2 + previous, MAX_WINDOW / 2)
+        : query.window() / 2;
   }
 
   boolean isShared() {
@@ -350,14 +373,14 @@ public final class NamedSubscriber {
         name(), sequence, delay.compareTo(MAX_RELEASE_DELAY) > 0 ? MAX_RELEASE_DELAY : delay);
   }
 
-  /** Records that this subscriber accepts a transaction. It replaces an earlier verdict. */
+  /** Withdraws this subscriber's {@linkplain #reject(String, String) rejecting verdict}. */
   public CompletionStage<Void> accept(String hash) {
     return client.judge(hash, new Verdict(name(), true, ""));
   }
 
   /**
-   * Records that this subscriber rejects a transaction. It replaces an earlier verdict, and does
-   * not acknowledge the delivery.
+   * Sets a transaction aside until an operator retries or discards it. This does not acknowledge
+   * the delivery.
    *
    * @param reason is cut to 200 characters
    */
@@ -367,8 +390,8 @@ public final class NamedSubscriber {
 
   /**
    * Gives up on a delivery. The node keeps it, and warns of it, until an operator retries or
-   * discards it. For a transaction this also records a {@linkplain #reject(String, String)
-   * verdict}, if the token may do that.
+   * discards it. A transaction for which the node has no room is only counted, if the token has the
+   * right {@code submit}.
    */
   public CompletionStage<Void> reject(Delivery delivery, String reason) {
     if (delivery.message().isPresent()) {
@@ -376,7 +399,7 @@ public final class NamedSubscriber {
           name(), delivery.sequence(), shortened(reason), query.terms().countsExcess());
     }
     return client
-        .giveUp(delivery.hash(), new Verdict(name(), false, shortened(reason)))
+        .judge(delivery.hash(), new Verdict(name(), false, shortened(reason)))
         .exceptionallyCompose(failure ->
             Api.refusal(failure) instanceof PeerException.MissingRight
                 ? client.reject(
@@ -407,7 +430,7 @@ public final class NamedSubscriber {
     return client.reportFailure(name(), sequence, shortened(error));
   }
 
-  private static String shortened(String reason) {
+  static String shortened(String reason) {
     int end = Math.min(reason.length(), MAX_REASON);
     if (end > 0 && Character.isHighSurrogate(reason.charAt(end - 1))) {
       end--;

@@ -28,8 +28,14 @@ public interface NodeCalls {
   /** Submits one transaction of any size. An empty trace context means none. */
   CompletableFuture<Receipt> submit(byte[] transaction, Wait wait, String traceparent);
 
-  /** Submits up to 1 MiB of transactions, and returns a completed future for each. */
-  CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(List<byte[]> transactions);
+  /**
+   * Submits up to 1 MiB of transactions, and returns a completed future for each.
+   *
+   * @param onStored may run before a wait for copies, if none needs another attempt. It must not
+   *     block
+   */
+  CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(
+      List<byte[]> transactions, Wait wait, String traceparent, Runnable onStored);
 
   /** Publishes messages, all or none, and returns the receipt of the first. */
   CompletableFuture<PublishReceipt> publish(
@@ -148,10 +154,25 @@ public interface NodeCalls {
   /** Records a verdict on a transaction. */
   CompletableFuture<?> judge(String hash, Verdict verdict);
 
-  /** Records the rejecting verdict of a handler that has failed. */
-  default CompletableFuture<?> giveUp(String hash, Verdict verdict) {
-    return judge(hash, verdict);
+  /** A validator's result. {@code FAILED} means that it cannot process the transaction. */
+  record Judgement(String hash, Kind kind, String reason) {
+
+    /** The results. */
+    public enum Kind {
+      VALID,
+      INVALID,
+      FAILED
+    }
   }
+
+  /** A transaction that waits for its verdict. One above 1 MiB comes without its bytes. */
+  record Unjudged(String hash, Candidate.Source source, Optional<byte[]> bytes) {}
+
+  /** Gives verdicts, and waits up to a second for the oldest transactions without one. */
+  CompletableFuture<List<Unjudged>> exchangeVerdicts(List<Judgement> verdicts, int limit);
+
+  /** Returns the bytes of such a transaction, or fails with {@link PeerException.NotFound}. */
+  CompletableFuture<byte[]> findUnjudged(String hash);
 
   /** Tells the node that a subscriber has learned of a gap that no delivery follows yet. */
   CompletableFuture<?> confirmGap(String subscriber, long through);
@@ -236,7 +257,8 @@ public interface NodeCalls {
    * @param withStrangers whether it also wants messages of keys that were never allowed to publish
    *     them
    * @param since the time at which a new subscriber starts, instead of {@code after}
-   * @param window the limit of unacknowledged messages of a subscriber that is not shared
+   * @param window the limit of unacknowledged deliveries of a subscriber that is not shared, or
+   *     {@link #AUTO_WINDOW}
    */
   record Query(
       Optional<String> subscriber,
@@ -253,7 +275,8 @@ public interface NodeCalls {
     /** The value of {@code after} for a start with the next item. */
     public static final long NEWEST = -2;
 
-    static final int DEFAULT_WINDOW = 256;
+    /** The value of {@code window} that lets the node adapt it to the reader. */
+    public static final int AUTO_WINDOW = 0;
 
     /** Selects transactions. */
     public Query(
@@ -271,7 +294,7 @@ public interface NodeCalls {
           "",
           false,
           Optional.empty(),
-          DEFAULT_WINDOW,
+          AUTO_WINDOW,
           Terms.DEFAULT);
     }
 

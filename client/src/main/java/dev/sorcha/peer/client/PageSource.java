@@ -82,8 +82,8 @@ final class PageSource implements NodeCalls.Source {
       return found;
     }
     passedThrough = response.passedThrough();
-    cursor = found.isEmpty() ? passedThrough : found.get(found.size() - 1).sequence();
-    cursorHash = found.isEmpty() ? "" : found.get(found.size() - 1).hash();
+    cursor = found.isEmpty() ? passedThrough : found.getLast().sequence();
+    cursorHash = found.isEmpty() ? "" : found.getLast().hash();
     skipsPruned &= response.gap().filter(gap -> cursor <= gap.through()).isPresent();
     carried =
         carried.map(gap -> response.gap().map(it -> span(gap, it)).orElse(gap)).or(response::gap);

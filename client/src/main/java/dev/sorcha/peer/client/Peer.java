@@ -23,8 +23,8 @@ public interface Peer extends AutoCloseable {
   /**
    * Submits a transaction of 1 byte to 10 MiB. Blocks while 64 MiB wait for the node. The node
    * stores the submissions of one thread in their order, except that a smaller one may pass one
-   * that has to wait for room in a full outbox. Submissions with a {@link Wait} or a trace context
-   * travel separately, in no order.
+   * that has to wait for room in a full outbox. Submissions with different trace contexts travel
+   * separately, in no order.
    *
    * @param transaction any bytes; the caller may change the array afterwards
    * @return completes when the node has the transaction on its disk. Fails with the {@link
@@ -35,8 +35,7 @@ public interface Peer extends AutoCloseable {
 
   /**
    * Submits a transaction and waits until other nodes have it on disk. If the wait times out, the
-   * transaction is still accepted, and {@link Receipt#reached} is false. Blocks while 64 such
-   * submissions are pending.
+   * transaction is still accepted, and {@link Receipt#reached} is false.
    */
   CompletionStage<Receipt> submit(byte[] transaction, Wait wait);
 
@@ -83,6 +82,24 @@ public interface Peer extends AutoCloseable {
    * envelopes}, which carry the messages of topics.
    */
   Flow.Publisher<Delivery> deliveriesWithEnvelopesAfter(long cursor);
+
+  /**
+   * Starts to judge, on a thread of its own, each transaction before the node stores it. The node
+   * needs the setting {@code TransactionDistribution.Validate}, and the token the right {@code
+   * validate}. It continues after restarts of the node. An error that ends it goes to {@link
+   * Consumer#await}, or else to the uncaught exception handler.
+   */
+  default Consumer validate(Validator validator) {
+    return validate(validator, NamedSubscriber::reportUncaught);
+  }
+
+  /**
+   * Validates in the same way.
+   *
+   * @param onFatalError gets the error that ends it while no thread is in {@link Consumer#await}
+   */
+  Consumer validate(
+      Validator validator, java.util.function.Consumer<? super Throwable> onFatalError);
 
   /**
    * Returns a subscriber whose cursor the node keeps.

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,8 @@ public final class PeerClient implements Peer {
   /** The time for the work that is under way when a client or a consumer closes. */
   static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Pattern TRACE_CONTEXT = Pattern.compile("[!-~]{55,512}");
+
   private final NodeCalls calls;
   private final Retrier retrier;
   private final SubmissionBatcher submissions;
@@ -44,7 +47,7 @@ public final class PeerClient implements Peer {
   private final Map<AcknowledgerKey, Acknowledger> acknowledgers = new ConcurrentHashMap<>();
   private final Set<DeliverySubscription> subscriptions = ConcurrentHashMap.newKeySet();
   private final Set<RunningConsumer> consumers = ConcurrentHashMap.newKeySet();
-  private final Set<ValueWatch> watches = ConcurrentHashMap.newKeySet();
+  private final Set<PollingConsumer> pollers = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private record AcknowledgerKey(String name, boolean shared) {}
@@ -63,7 +66,7 @@ public final class PeerClient implements Peer {
 
   @Override
   public CompletionStage<Receipt> submit(byte[] transaction) {
-    return submissions.submit(transaction);
+    return submit(transaction, Wait.none());
   }
 
   @Override
@@ -74,10 +77,8 @@ public final class PeerClient implements Peer {
   @Override
   public CompletionStage<Receipt> submit(byte[] transaction, Wait wait, String traceparent) {
     // W3C Trace Context says to ignore an invalid value.
-    String context = traceparent.matches("[!-~]{55,512}") ? traceparent : "";
-    return wait.nodes() == 1 && context.isEmpty()
-        ? submit(transaction)
-        : submissions.submitAlone(transaction, wait, context);
+    return submissions.submit(
+        transaction, wait, TRACE_CONTEXT.matcher(traceparent).matches() ? traceparent : "");
   }
 
   @Override
@@ -120,6 +121,14 @@ public final class PeerClient implements Peer {
   public Flow.Publisher<Delivery> deliveriesWithEnvelopesAfter(long cursor) {
     return publisher(
         queryAfter(cursor, "").with(NodeCalls.Terms.DEFAULT.withEnvelopes(true)), gap -> {});
+  }
+
+  @Override
+  public Consumer validate(
+      Validator validator, java.util.function.Consumer<? super Throwable> onFatalError) {
+    return start(
+        new RunningValidator(
+            calls, Objects.requireNonNull(validator), Objects.requireNonNull(onFatalError)));
   }
 
   @Override
@@ -214,10 +223,6 @@ public final class PeerClient implements Peer {
     return retrier.retried(() -> calls.judge(hash, verdict).thenRun(() -> {}));
   }
 
-  CompletionStage<Void> giveUp(String hash, Verdict verdict) {
-    return retrier.retried(() -> calls.giveUp(hash, verdict).thenRun(() -> {}));
-  }
-
   CompletableFuture<?> release(String name, long sequence, Duration delay) {
     return retrier.once(() -> calls.release(name, sequence, delay));
   }
@@ -277,7 +282,7 @@ public final class PeerClient implements Peer {
 
   Consumer start(RunningConsumer consumer) {
     consumers.add(consumer);
-    var unused = consumer.ended().thenRun(() -> consumers.remove(consumer));
+    var _ = consumer.ended().thenRun(() -> consumers.remove(consumer));
     if (closed.get()) {
       consumer.ended().complete(null);
       throw Retrier.closedError();
@@ -286,15 +291,15 @@ public final class PeerClient implements Peer {
     return consumer;
   }
 
-  Consumer start(ValueWatch watch) {
-    watches.add(watch);
-    var unused = watch.ended().thenRun(() -> watches.remove(watch));
+  Consumer start(PollingConsumer poller) {
+    pollers.add(poller);
+    var _ = poller.ended().thenRun(() -> pollers.remove(poller));
     if (closed.get()) {
-      watch.ended().complete(null);
+      poller.ended().complete(null);
       throw Retrier.closedError();
     }
-    watch.start();
-    return watch;
+    poller.start();
+    return poller;
   }
 
   private Flow.Publisher<Delivery> publisher(long cursor, String hash) {
@@ -342,14 +347,15 @@ public final class PeerClient implements Peer {
     publications.onClosing();
     consumers.forEach(RunningConsumer::stop);
     subscriptions.forEach(DeliverySubscription::complete);
-    watches.forEach(ValueWatch::stop);
+    List<PollingConsumer> watches = pollers.stream().filter(ValueWatch.class::isInstance).toList();
+    watches.forEach(PollingConsumer::stop);
     consumers.forEach(consumer -> consumer.close(deadlineNanos));
     watches.forEach(watch -> watch.close(deadlineNanos));
     try {
       for (DeliverySubscription subscription : subscriptions) {
         subscription.awaitHandler(deadlineNanos);
       }
-      submissions.awaitAnswers(deadlineNanos);
+      submissions.close(deadlineNanos);
       publications.close(deadlineNanos);
       for (Acknowledger acknowledger : acknowledgers.values()) {
         acknowledger.flush(deadlineNanos);
@@ -357,8 +363,9 @@ public final class PeerClient implements Peer {
     } catch (InterruptedException interruption) {
       interrupted = true;
     }
+    // The last submissions may have waited for a validator of this client.
+    pollers.forEach(poller -> poller.close(deadlineNanos));
     retrier.unsent().report("the client is closing");
-    submissions.abandon();
     retrier.close();
     calls.onClientClosed();
     if (interrupted) {

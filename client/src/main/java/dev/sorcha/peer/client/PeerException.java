@@ -139,6 +139,35 @@ public class PeerException extends RuntimeException {
     }
   }
 
+  /** The node's validator has rejected the transaction. Nothing was kept. */
+  public static final class InvalidTransaction extends PeerException {
+    private final String reason;
+
+    InvalidTransaction(Refusal refusal) {
+      super(refusal);
+      this.reason = refusal.detail();
+    }
+
+    /** Returns the validator's reason. */
+    public String reason() {
+      return reason;
+    }
+  }
+
+  /** The node lacks the setting {@code TransactionDistribution.Validate}. */
+  public static final class ValidationOff extends PeerException {
+    ValidationOff(Refusal refusal) {
+      super(refusal);
+    }
+  }
+
+  /** The node's validator is down, or gives no verdicts. Nothing was kept. */
+  public static final class ValidatorAbsent extends PeerException {
+    ValidatorAbsent(Refusal refusal) {
+      super(refusal);
+    }
+  }
+
   /** The token is missing, or is that of another node. */
   public static final class Unauthorized extends PeerException {
     Unauthorized(Refusal refusal) {

@@ -63,6 +63,9 @@ record Refusal(String code, int status, String detail, long retryAfterMillis, Op
       case "VALUES_OFF" -> new PeerException.ValuesOff(this);
       case "NOT_OWNER" -> new PeerException.NotOwner(this);
       case "EMPTY" -> new PeerException.Empty(this);
+      case "INVALID" -> new PeerException.InvalidTransaction(this);
+      case "VALIDATION_OFF" -> new PeerException.ValidationOff(this);
+      case "VALIDATOR_ABSENT" -> new PeerException.ValidatorAbsent(this);
       case "UNAUTHORIZED" -> new PeerException.Unauthorized(this);
       case "MISSING_RIGHT" -> new PeerException.MissingRight(this);
       case "READ_ONLY" -> new PeerException.ReadOnly(this);

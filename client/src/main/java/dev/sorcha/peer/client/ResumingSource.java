@@ -77,7 +77,7 @@ final class ResumingSource implements NodeCalls.Source {
     query
         .subscriber()
         .ifPresent(name -> {
-          var unused =
+          var _ =
               calls
                   .confirmGap(name, gap.through())
                   .whenComplete((cursor, failure) -> {
@@ -117,7 +117,7 @@ final class ResumingSource implements NodeCalls.Source {
       List<Delivery> deliveries = open.next(max);
       resumption.onProgress();
       if (!deliveries.isEmpty()) {
-        Delivery last = deliveries.get(deliveries.size() - 1);
+        Delivery last = deliveries.getLast();
         resumption.advanceTo(new Resumption.Cursor(last.sequence(), last.hash()));
       }
       if (open.passedThrough() > 0) {

@@ -74,7 +74,13 @@ final class Retrier {
 
   /** Repeats a call until its outcome is known, the time is over, or the result is cancelled. */
   <T> CompletableFuture<T> retried(Supplier<? extends CompletableFuture<? extends T>> call) {
-    return start(call, timeout, false);
+    return retriedFor(timeout, call);
+  }
+
+  /** Does the same for a call that has used a part of its time. */
+  <T> CompletableFuture<T> retriedFor(
+      Duration time, Supplier<? extends CompletableFuture<? extends T>> call) {
+    return start(call, time, false);
   }
 
   /**
@@ -95,7 +101,7 @@ final class Retrier {
       Supplier<? extends CompletableFuture<? extends T>> call, Duration time, boolean usesAllTime) {
     CompletableFuture<T> result = new CompletableFuture<>();
     open.add(result);
-    var unused = result.whenComplete((value, failure) -> open.remove(result));
+    var _ = result.whenComplete((value, failure) -> open.remove(result));
     if (closed) {
       result.completeExceptionally(closedError());
     }
@@ -112,7 +118,7 @@ final class Retrier {
     if (result.isDone()) {
       return;
     }
-    var unused =
+    var _ =
         call.get()
             .whenCompleteAsync(
                 (value, failure) -> {
@@ -156,7 +162,7 @@ final class Retrier {
   static boolean await(CompletableFuture<?> future, long deadlineNanos)
       throws InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
-    var unused = future.whenComplete((value, failure) -> done.countDown());
+    var _ = future.whenComplete((value, failure) -> done.countDown());
     return done.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 

@@ -5,15 +5,12 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer with two threads: one reads deliveries into an {@link DeliveryQueue}, one runs the
@@ -23,11 +20,14 @@ final class RunningConsumer implements Consumer {
 
   private static final Logger LOG = System.getLogger(PeerClient.class.getName());
 
-  /** The node's default window for an exclusive subscriber. */
-  private static final int MAX_BATCH = 256;
+  /** The most transactions that the node returns in one page. */
+  private static final int MAX_BATCH = 1_024;
 
   /** How often a consumer that is held up checks whether it has been removed or replaced. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+  /** The same while it has a retry, which an operator may discard. */
+  private static final Duration RETRY_CHECK_INTERVAL = Duration.ofMillis(10);
 
   private static final Duration EXTENSION_TIMEOUT = Duration.ofSeconds(5);
 
@@ -41,10 +41,11 @@ final class RunningConsumer implements Consumer {
   private final FailurePolicy policy;
   private final DeliveryHandler handler;
   private final Thread handlerThread;
-  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final AtomicInteger awaiting = new AtomicInteger();
-  private final AtomicBoolean isReporting = new AtomicBoolean();
+  private final ConsumerEnd end = new ConsumerEnd();
+
+  /** The sequences whose failure is being reported. */
+  private final Set<Long> reporting = ConcurrentHashMap.newKeySet();
+
   private volatile boolean stopping;
 
   /** The rejections since the last success. Only the handler's thread uses it. */
@@ -87,17 +88,17 @@ final class RunningConsumer implements Consumer {
     source.onGap(inbox::addGap);
     handlerThread.start();
     Retrier.daemon("sorcha-peer-reader-" + subscriber.name(), this::read).start();
-    CompletableFuture.anyOf(source.firstAttempt(), ended).join();
+    CompletableFuture.anyOf(source.firstAttempt(), ended()).join();
   }
 
   CompletableFuture<Void> ended() {
-    return ended;
+    return end.future();
   }
 
   private void read() {
     try {
       while (!stopping) {
-        if (inbox.awaitRoom(CHECK_INTERVAL)) {
+        if (inbox.awaitRoom(inbox.hasRetry() ? RETRY_CHECK_INTERVAL : CHECK_INTERVAL)) {
           inbox.add(source.next(MAX_BATCH));
         } else if (!stopping) {
           source.requireOpen();
@@ -121,12 +122,7 @@ final class RunningConsumer implements Consumer {
       fail(thrown);
     } finally {
       finish(System.nanoTime() + PeerClient.CLOSE_TIMEOUT.toNanos());
-      boolean isAwaited = awaiting.get() > 0;
-      ended.complete(null);
-      Throwable reason = failure.get();
-      if (reason != null && !isAwaited) {
-        subscriber.reportFatal(reason);
-      }
+      end.complete(subscriber::reportFatal);
     }
   }
 
@@ -191,14 +187,14 @@ final class RunningConsumer implements Consumer {
    * consumer has not heard. A report that fails is not repeated.
    */
   private void report(DeliveryQueue.Entry entry, Exception thrown) {
-    if (stopping || !isReporting.compareAndSet(false, true)) {
+    if (stopping || !reporting.add(entry.delivery.sequence())) {
       return;
     }
-    var unused =
+    var _ =
         subscriber
             .report(entry.delivery.sequence(), reasonOf(thrown))
             .whenComplete((isPending, refusal) -> {
-              isReporting.set(false);
+              reporting.remove(entry.delivery.sequence());
               if (Boolean.FALSE.equals(isPending)) {
                 onSkipped(entry);
               }
@@ -226,7 +222,7 @@ final class RunningConsumer implements Consumer {
       return;
     }
     inbox.release(entry);
-    var unused =
+    var _ =
         subscriber
             .release(entry.delivery.sequence(), delay)
             .whenComplete((response, refusal) -> {
@@ -305,10 +301,12 @@ final class RunningConsumer implements Consumer {
   }
 
   private void acknowledge(long sequence, long rewoundAt) {
-    var unused =
+    var _ =
         acknowledger
             .acknowledge(
-                sequence, OptionalLong.of(rewoundAt), subscriber.maxDeferredAcknowledgements())
+                sequence,
+                OptionalLong.of(rewoundAt),
+                subscriber.maxDeferredAcknowledgements(acknowledger.lastCount()))
             .whenComplete((none, thrown) -> {
               // After NotSent, the node sends the delivery again.
               if (thrown instanceof PeerException refusal
@@ -323,7 +321,7 @@ final class RunningConsumer implements Consumer {
   }
 
   private void fail(Throwable reason) {
-    if (!abandoned && failure.compareAndSet(null, reason)) {
+    if (!abandoned && end.fail(reason)) {
       LOG.log(Level.ERROR, "the consumer of " + subscriber.name() + " has ended", reason);
     }
     stop();
@@ -346,26 +344,7 @@ final class RunningConsumer implements Consumer {
 
   @Override
   public void await() {
-    awaiting.incrementAndGet();
-    try {
-      ended.get();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return;
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException(impossible);
-    } finally {
-      awaiting.decrementAndGet();
-    }
-    Throwable reason = failure.get();
-    if (reason instanceof Error error) {
-      throw error;
-    }
-    if (reason != null) {
-      throw reason instanceof RuntimeException unchecked
-          ? unchecked
-          : new CompletionException(reason);
-    }
+    end.await();
   }
 
   @Override
@@ -381,7 +360,7 @@ final class RunningConsumer implements Consumer {
     // An interrupt is the usual way out of await, and must not cost the last acknowledgement.
     boolean interrupted = Thread.interrupted();
     try {
-      if (!Retrier.await(ended, deadlineNanos)) {
+      if (!Retrier.await(ended(), deadlineNanos)) {
         abandon();
       }
     } catch (InterruptedException interruption) {
@@ -397,6 +376,6 @@ final class RunningConsumer implements Consumer {
     abandoned = true;
     handlerThread.interrupt();
     source.close();
-    ended.complete(null);
+    ended().complete(null);
   }
 }

@@ -1,120 +1,259 @@
 package dev.sorcha.peer.client;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The submissions that wait for a request. It is not thread-safe.
- *
- * <p>Requests can overtake each other, so a thread has transactions in only one of them at a time.
- * Each thread has a queue of its own, and threads take turns, so a busy one holds up no other.
- */
-final class SubmissionQueue {
+/** The transactions of a client. Each has an outcome of its own, and fails no later one. */
+final class SubmissionQueue implements SendQueue<SubmissionQueue.OpenBatch> {
 
-  /** Memory for an empty transaction, a guess. */
-  private static final int OVERHEAD_BYTES = 256;
+  private static final int MAX_OPEN_BATCHES = 32;
 
-  /** In the order of their turns. None is empty. */
-  private final Map<Thread, Deque<Waiting>> queues = new LinkedHashMap<>();
+  private static final long GATHER_MILLIS = 8;
 
-  /** The threads that have transactions in an unanswered request. */
-  private final Set<Thread> sending = new HashSet<>();
+  /** A transaction with less time left gets no further attempt after a batch has timed out. */
+  private static final Duration MIN_RETRY_TIME = Duration.ofSeconds(1);
 
   /** A submission of the thread that creates it. */
-  static final class Waiting {
-    final byte[] bytes;
-    final long deadlineNanos;
-    final CompletableFuture<Receipt> answer;
+  static final class Waiting implements Ended {
+    private final byte[] transaction;
+    private final Wait copies;
+    private final long deadlineNanos;
+    private final CompletableFuture<Receipt> answer;
     private final Thread submitter = Thread.currentThread();
+    private @Nullable Receipt receipt;
+    private @Nullable Throwable failure;
 
-    Waiting(byte[] bytes, long deadlineNanos, CompletableFuture<Receipt> answer) {
-      this.bytes = bytes;
+    Waiting(
+        byte[] transaction, Wait copies, long deadlineNanos, CompletableFuture<Receipt> answer) {
+      this.transaction = transaction;
+      this.copies = copies;
       this.deadlineNanos = deadlineNanos;
       this.answer = answer;
     }
 
-    int heldBytes() {
-      return bytes.length + OVERHEAD_BYTES;
+    private boolean hasOutcome() {
+      return receipt != null || failure != null;
     }
 
-    private int batchBytes() {
-      return bytes.length + Integer.BYTES;
+    @Override
+    public int bytes() {
+      return transaction.length + Batcher.OVERHEAD_BYTES;
+    }
+
+    @Override
+    public void complete() {
+      if (receipt == null) {
+        answer.completeExceptionally(Objects.requireNonNull(failure));
+      } else {
+        answer.complete(receipt);
+      }
     }
   }
 
-  void addLast(Waiting submission) {
-    queueOf(submission).addLast(submission);
+  /** A batch that was sent. */
+  final class OpenBatch implements Batch {
+    private final List<Waiting> submissions = new ArrayList<>();
+    private int bytes;
+    private boolean isStored;
+    private boolean isEnded;
+
+    SubmissionQueue queue() {
+      return SubmissionQueue.this;
+    }
+
+    List<byte[]> content() {
+      return submissions.stream().map(each -> each.transaction).toList();
+    }
+
+    @Override
+    public int size() {
+      return submissions.size();
+    }
+
+    @Override
+    public int bytes() {
+      return bytes;
+    }
+
+    /** Returns the time that its first transaction has left. */
+    Duration retryTime() {
+      return Duration.ofNanos(submissions.get(0).deadlineNanos - System.nanoTime());
+    }
+
+    @Override
+    public boolean awaitsCopies() {
+      return isStored;
+    }
+
+    void onStored() {
+      isStored = true;
+    }
+
+    /**
+     * Notes receipts and final refusals.
+     *
+     * @param outcomes completed futures
+     * @return a temporary refusal, if all have one
+     */
+    Optional<PeerException> onOutcomes(List<CompletableFuture<Receipt>> outcomes) {
+      PeerException temporary = null;
+      boolean hasAny = false;
+      for (int i = 0; i < size() && !isEnded; i++) {
+        Waiting submission = submissions.get(i);
+        if (outcomes.get(i).isCompletedExceptionally()) {
+          PeerException refusal =
+              outcomes.get(i).handle((none, failure) -> Api.refusal(failure)).join();
+          if (refusal.isTemporary()) {
+            temporary = refusal;
+          } else {
+            submission.failure = refusal;
+          }
+        } else {
+          submission.receipt = outcomes.get(i).join();
+        }
+        hasAny |= submission.hasOutcome();
+      }
+      return hasAny ? Optional.empty() : Optional.ofNullable(temporary);
+    }
+
+    @Override
+    public void end(@Nullable Throwable failure, boolean wasRetried) {
+      isEnded = true;
+      open.remove(this);
+      boolean isRefused = failure instanceof PeerException refusal && !refusal.isTemporary();
+      List<Waiting> repeated = new ArrayList<>();
+      for (Waiting submission : submissions) {
+        if (isRefused && !submission.hasOutcome()) {
+          submission.failure = failure;
+        }
+        (submission.hasOutcome() ? ended : repeated).add(submission);
+      }
+      putBack(repeated);
+      if (failure != null && !isRefused) {
+        failOverdue(failure, Math.max(0, retryTime().toNanos()));
+      }
+    }
   }
 
-  /** Puts a submission back in front of its thread's others. */
-  void addFirst(Waiting submission) {
-    queueOf(submission).addFirst(submission);
+  private final String name;
+  private final Deque<Waiting> unsent = new ArrayDeque<>();
+  private final List<OpenBatch> open = new ArrayList<>();
+  private List<Waiting> ended = new ArrayList<>();
+  private long heldBytes;
+
+  SubmissionQueue(String name) {
+    this.name = name;
   }
 
-  private Deque<Waiting> queueOf(Waiting submission) {
-    return queues.computeIfAbsent(submission.submitter, thread -> new ArrayDeque<>(1));
+  /** Adds a transaction, and returns whether the queue may have become ready. */
+  boolean add(Waiting submission) {
+    heldBytes += submission.bytes();
+    unsent.add(submission);
+    return unsent.size() == 1;
   }
 
-  boolean isEmpty() {
-    return queues.isEmpty();
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return unsent.isEmpty() && open.isEmpty();
+  }
+
+  @Override
+  public boolean isReady() {
+    return !unsent.isEmpty()
+        && open.size() < MAX_OPEN_BATCHES
+        && open.stream().allMatch(batch -> batch.isStored);
   }
 
   /**
-   * Takes the submissions for one request. A first one above {@code maxBytes} is taken alone. Their
-   * threads get no further turn before {@link #answered}.
+   * Returns how long the next batch should gather. Many small ones would cost every node more than
+   * a few large ones, and would reach {@link #MAX_OPEN_BATCHES} while a node is down.
    */
-  List<Waiting> take(int maxCount, int maxBytes) {
-    List<Waiting> taken = new ArrayList<>();
-    long bytes = 0;
-    for (Iterator<Deque<Waiting>> turns = queues.values().iterator(); turns.hasNext(); ) {
-      Deque<Waiting> queue = turns.next();
-      Thread thread = queue.getFirst().submitter;
-      if (sending.contains(thread)) {
-        continue;
-      }
-      while (!queue.isEmpty()
-          && taken.size() < maxCount
-          && (taken.isEmpty() || bytes + queue.getFirst().batchBytes() <= maxBytes)) {
-        bytes += queue.getFirst().batchBytes();
-        taken.add(queue.removeFirst());
-        sending.add(thread);
-      }
-      if (queue.isEmpty()) {
-        turns.remove();
+  long gatherMillis() {
+    long earlier = Math.max(0, open.size() - 1);
+    long unsentBytes = heldBytes - open.stream().mapToLong(OpenBatch::bytes).sum();
+    boolean isFull = unsent.size() >= MAX_BATCH_ITEMS || unsentBytes >= Batcher.MAX_BULK_BYTES;
+    return isFull ? 0 : GATHER_MILLIS * earlier * earlier;
+  }
+
+  @Override
+  public Wait nextWait() {
+    return unsent.element().copies;
+  }
+
+  @Override
+  public int nextBytes() {
+    return unsent.element().bytes();
+  }
+
+  /**
+   * A batch has one wait. It passes the transactions of threads that have another, because threads
+   * with different waits would otherwise cut each other's batches short.
+   */
+  @Override
+  public OpenBatch take(int maxBytes) {
+    OpenBatch batch = new OpenBatch();
+    String wait = nextWait().query();
+    List<Waiting> passed = new ArrayList<>();
+    Set<Thread> passedThreads = new HashSet<>();
+    do {
+      Waiting next = unsent.remove();
+      if (next.copies.query().equals(wait) && !passedThreads.contains(next.submitter)) {
+        batch.submissions.add(next);
+        batch.bytes += next.bytes();
       } else {
-        if (sending.contains(thread)) {
-          turns.remove();
-          queues.put(thread, queue);
-        }
-        break;
+        passed.add(next);
+        passedThreads.add(next.submitter);
       }
-    }
-    return taken;
+    } while (!unsent.isEmpty()
+        && batch.size() + passed.size() < MAX_BATCH_ITEMS
+        && nextBytes() <= maxBytes - batch.bytes);
+    putBack(passed);
+    open.add(batch);
+    return batch;
   }
 
-  /** Lets the threads of a request that has ended send again. */
-  void answered(List<Waiting> request) {
-    request.forEach(each -> sending.remove(each.submitter));
+  private void putBack(List<Waiting> submissions) {
+    for (int i = submissions.size() - 1; i >= 0; i--) {
+      unsent.addFirst(submissions.get(i));
+    }
   }
 
-  /** Removes each thread's oldest submissions for as long as they match, and returns them. */
-  List<Waiting> removeWhile(Predicate<Waiting> matches) {
-    List<Waiting> removed = new ArrayList<>();
-    for (Deque<Waiting> queue : queues.values()) {
-      while (!queue.isEmpty() && matches.test(queue.getFirst())) {
-        removed.add(queue.removeFirst());
-      }
+  /** Fails the transactions whose time is over, or all of them if the client has closed. */
+  private void failOverdue(Throwable failure, long unusedNanos) {
+    long limitNanos = System.nanoTime() + unusedNanos + MIN_RETRY_TIME.toNanos();
+    while (!unsent.isEmpty()
+        && (!(failure instanceof PeerException)
+            || unsent.element().deadlineNanos - limitNanos < 0)) {
+      Waiting overdue = unsent.remove();
+      overdue.failure = failure;
+      ended.add(overdue);
     }
-    queues.values().removeIf(Deque::isEmpty);
+  }
+
+  @Override
+  public List<Waiting> removeEnded() {
+    List<Waiting> removed = ended;
+    ended = new ArrayList<>();
+    removed.forEach(each -> heldBytes -= each.bytes());
     return removed;
   }
 }

@@ -59,7 +59,7 @@ final class TimedBody implements BodySubscriber<byte[]> {
       return;
     }
     // The timer ends with the body, so it does not keep the bytes in memory.
-    var unused =
+    var _ =
         body.copy()
             .orTimeout(leftNanos, TimeUnit.NANOSECONDS)
             .whenComplete((all, failure) -> watch(subscription));

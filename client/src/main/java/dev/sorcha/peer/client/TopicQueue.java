@@ -11,16 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The messages of one topic whose callers still wait. The lock of {@link PublishBatcher} guards it.
- *
- * <p>Invariant: only the newest open batch may have messages that are not on the node's disk. A
- * retry therefore cannot change the order, however many batches wait for copies.
- */
-final class TopicQueue {
+/** The messages of one topic. A failure takes all later ones with it. */
+final class TopicQueue implements SendQueue<TopicQueue.OpenBatch> {
 
   private static final int MAX_OPEN_BATCHES = 2;
-  private static final int MAX_BATCH_MESSAGES = 1_024;
 
   /** The node cannot split a group, and one of this size fits into a priority envelope. */
   private static final int MAX_GROUP_BYTES = 13 << 10;
@@ -39,9 +33,16 @@ final class TopicQueue {
       Unobserved.Stage<PublishReceipt> receipt,
       CompletableFuture<Boolean> outcome) {}
 
-  /** A message with either a receipt or a failure for its caller. */
-  record Ended(Waiting waiting, @Nullable PublishReceipt receipt, @Nullable Throwable failure) {
-    void complete() {
+  private record Result(
+      Waiting waiting, @Nullable PublishReceipt receipt, @Nullable Throwable failure)
+      implements Ended {
+    @Override
+    public int bytes() {
+      return waiting.bytes();
+    }
+
+    @Override
+    public void complete() {
       // The newest dependent runs first, so a flush ends after the receipt, but before its
       // callbacks.
       waiting.receipt().whenDone(this::completeOutcome);
@@ -62,7 +63,7 @@ final class TopicQueue {
   }
 
   /** A batch that was sent. Every attempt has the same groups and keys. */
-  final class OpenBatch {
+  final class OpenBatch implements Batch {
     final NodeCalls.Batch content = new NodeCalls.Batch(topic, new ArrayList<>());
     private final List<Waiting> messages = new ArrayList<>();
     private final List<PublishReceipt> receipts = new ArrayList<>();
@@ -70,7 +71,7 @@ final class TopicQueue {
     /** How many receipts have the result of their wait. The others only say "stored". */
     private int finalReceipts;
 
-    int bytes;
+    private int bytes;
     private boolean isEnded;
     private @Nullable Throwable failure;
 
@@ -81,8 +82,14 @@ final class TopicQueue {
       return TopicQueue.this;
     }
 
-    int size() {
+    @Override
+    public int size() {
       return messages.size();
+    }
+
+    @Override
+    public int bytes() {
+      return bytes;
     }
 
     /**
@@ -105,13 +112,13 @@ final class TopicQueue {
       }
     }
 
-    /** Returns whether a message is stored, but the result of its wait is unknown. */
-    boolean awaitsCopies() {
+    @Override
+    public boolean awaitsCopies() {
       return finalReceipts < receipts.size();
     }
 
-    /** Ends the attempts. Without a failure, messages that have no receipt join a new batch. */
-    void end(@Nullable Throwable reason, boolean wasRetried) {
+    @Override
+    public void end(@Nullable Throwable reason, boolean wasRetried) {
       isEnded = true;
       failure = finalReceipts < size() ? reason : null;
       // An earlier attempt may have got further, except past a reused key.
@@ -137,7 +144,7 @@ final class TopicQueue {
     private void fail(int from, Throwable reason, Throwable notSent, List<Ended> ended) {
       for (int i = from; i < size(); i++) {
         Throwable own = failure == null || i < receipts.size() ? reason : failure;
-        ended.add(new Ended(messages.get(i), null, i < firstNotSent ? own : notSent));
+        ended.add(new Result(messages.get(i), null, i < firstNotSent ? own : notSent));
       }
     }
 
@@ -175,7 +182,7 @@ final class TopicQueue {
     lingering.add(message);
     lingeringBytes += message.bytes();
     if (linger.isZero()
-        || lingering.size() >= MAX_BATCH_MESSAGES
+        || lingering.size() >= MAX_BATCH_ITEMS
         || lingeringBytes >= MAX_LINGERING_BYTES) {
       stopLingering();
     } else {
@@ -189,13 +196,14 @@ final class TopicQueue {
     if (lingerTimer == null || endNanos - lingerEndNanos < 0) {
       cancelTimer();
       CompletableFuture<Boolean> timer = new CompletableFuture<>();
-      var unused = timer.thenRun(onLingered);
+      var _ = timer.thenRun(onLingered);
       lingerEndNanos = endNanos;
       lingerTimer = timer.completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS);
     }
   }
 
-  void stopLingering() {
+  @Override
+  public void stopLingering() {
     cancelTimer();
     unsent.addAll(lingering);
     lingering.clear();
@@ -214,27 +222,45 @@ final class TopicQueue {
     return lastOutcome;
   }
 
-  long heldBytes() {
+  @Override
+  public long heldBytes() {
     return heldBytes;
   }
 
-  boolean isEmpty() {
+  @Override
+  public boolean isEmpty() {
     return lingering.isEmpty() && unsent.isEmpty() && open.isEmpty();
   }
 
-  boolean isReady() {
+  @Override
+  public boolean isReady() {
     return !unsent.isEmpty()
         && open.size() < MAX_OPEN_BATCHES
         && open.stream().allMatch(batch -> batch.failure == null)
         && (open.isEmpty() || open.getLast().isStored());
   }
 
-  Waiting first() {
+  @Override
+  public String name() {
+    return topic;
+  }
+
+  @Override
+  public Wait nextWait() {
+    return first().copies();
+  }
+
+  @Override
+  public int nextBytes() {
+    return first().bytes();
+  }
+
+  private Waiting first() {
     return unsent.element();
   }
 
-  /** Opens a batch with at least one message. */
-  OpenBatch take(int maxBytes) {
+  @Override
+  public OpenBatch take(int maxBytes) {
     OpenBatch batch = new OpenBatch();
     Wait copies = first().copies();
     do {
@@ -260,18 +286,18 @@ final class TopicQueue {
 
   private boolean nextFits(OpenBatch batch, Wait copies, int maxBytes) {
     return !unsent.isEmpty()
-        && batch.size() < MAX_BATCH_MESSAGES
+        && batch.size() < MAX_BATCH_ITEMS
         && first().bytes() <= maxBytes - batch.bytes
         && first().copies().query().equals(copies.query());
   }
 
-  /** Removes the oldest batches that have ended. A failure takes all later messages with it. */
-  List<Ended> removeEnded() {
+  @Override
+  public List<Ended> removeEnded() {
     List<Ended> ended = new ArrayList<>();
     while (canRemoveOldest()) {
       OpenBatch batch = open.remove();
       for (int i = 0; i < batch.finalReceipts; i++) {
-        ended.add(new Ended(batch.messages.get(i), batch.receipts.get(i), null));
+        ended.add(new Result(batch.messages.get(i), batch.receipts.get(i), null));
       }
       Throwable failure = batch.failure;
       if (failure == null) {
@@ -285,12 +311,12 @@ final class TopicQueue {
         batch.fail(batch.finalReceipts, failure, notSent, ended);
         open.forEach(later -> later.fail(0, failure, notSent, ended));
         stopLingering();
-        unsent.forEach(each -> ended.add(new Ended(each, null, notSent)));
+        unsent.forEach(each -> ended.add(new Result(each, null, notSent)));
         open.clear();
         unsent.clear();
       }
     }
-    ended.forEach(each -> heldBytes -= each.waiting().bytes());
+    ended.forEach(each -> heldBytes -= each.bytes());
     return ended;
   }
 

@@ -18,8 +18,6 @@ public final class TopicSubscriber {
 
   private static final Logger LOG = System.getLogger(PeerClient.class.getName());
 
-  private static final int MAX_WINDOW = 16_384;
-
   private final NamedSubscriber named;
   private final Map<Accept, MessageHandler> handlers;
 
@@ -43,23 +41,11 @@ public final class TopicSubscriber {
   }
 
   /**
-   * Sets how many messages the node sends beyond the last acknowledged one. A busy topic needs more
-   * than the default of 256, but a crash then repeats up to that many. A shared subscriber ignores
-   * it.
+   * Fixes the {@linkplain NamedSubscriber#window window}.
    *
    * @param messages 256 to 16,384
    */
   public TopicSubscriber window(int messages) {
-    if (messages < NodeCalls.Query.DEFAULT_WINDOW || messages > MAX_WINDOW) {
-      throw new IllegalArgumentException(
-          "window: "
-              + messages
-              + " (expected: "
-              + NodeCalls.Query.DEFAULT_WINDOW
-              + " to "
-              + MAX_WINDOW
-              + ")");
-    }
     return new TopicSubscriber(named.window(messages), handlers);
   }
 

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param hash SHA-256 of the bytes, 64 lower-case hex digits
  * @param stage {@code queued}, {@code offered}, {@code confirming}, {@code in-custody}, {@code
- *     dead}, or {@code not-ours} if it was submitted elsewhere. Later nodes may add stages
+ *     dead}, {@code discarded} for a discarded dead letter, or {@code not-ours} if the outbox has
+ *     no record of it. Later nodes may add stages
  * @param custody number of peers that have confirmed a copy on their disk
  * @param attempts number of attempts to pass it on
  * @param reason why the last attempt failed; may be empty
@@ -21,7 +22,7 @@ public record TransactionStatus(
     verdicts = List.copyOf(verdicts);
   }
 
-  /** Whether the node has given up passing the transaction on. */
+  /** Whether it is among the node's dead letters. */
   public boolean isDeadLetter() {
     return stage.equals("dead");
   }

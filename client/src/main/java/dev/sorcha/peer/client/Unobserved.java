@@ -65,7 +65,7 @@ final class Unobserved {
     /** Adds an action of the client itself. */
     void whenDone(Runnable action) {
       client = Thread.currentThread();
-      var unused = whenComplete((value, thrown) -> action.run());
+      var _ = whenComplete((value, thrown) -> action.run());
       client = null;
     }
 
@@ -79,11 +79,6 @@ final class Unobserved {
     public boolean completeExceptionally(Throwable cause) {
       onFailed(cause);
       return super.completeExceptionally(cause);
-    }
-
-    Stage<T> failing(Throwable cause) {
-      completeExceptionally(cause);
-      return this;
     }
 
     private synchronized void onFailed(Throwable cause) {
@@ -115,7 +110,7 @@ final class Unobserved {
         new Watched<>() {
           @Override
           void onLook() {
-            var unused =
+            var _ =
                 flush.whenComplete((none, failure) -> {
                   if (failure != null) {
                     forgetFailures(topic);
@@ -128,8 +123,8 @@ final class Unobserved {
   }
 
   /** Completes one future like another. */
-  static <T> void relay(CompletableFuture<T> source, CompletableFuture<T> target) {
-    var unused =
+  private static <T> void relay(CompletableFuture<T> source, CompletableFuture<T> target) {
+    var _ =
         source.whenComplete((value, failure) -> {
           if (failure == null) {
             target.complete(value);

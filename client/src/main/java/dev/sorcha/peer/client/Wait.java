@@ -25,7 +25,7 @@ public final class Wait {
     return copies(1);
   }
 
-  /** Waits up to 20 seconds for three nodes, or for all nodes of a smaller network. */
+  /** Waits up to 20 seconds for three nodes, or two if there is no third. One is never enough. */
   public static Wait custody() {
     return new Wait(CUSTODY_COPIES, false, MAX_TIMEOUT);
   }

@@ -33,6 +33,10 @@ final class EndingTest {
 
     public static void main(String[] arguments) throws Exception {
       PeerClient peer = PeerClient.builder().api(URI.create(arguments[0])).token("token").build();
+      if (arguments[1].equals("warm return")) {
+        // On a busy machine, a first request can take longer than the client waits at the exit.
+        peer.topic("t").publish(new byte[1]).toCompletableFuture().join();
+      }
       var _ =
           peer.topic("t")
               .withLinger(Duration.ofHours(1))
@@ -80,9 +84,9 @@ final class EndingTest {
   @Test
   void programThatEndsWithoutClosingSendsWhatLingers() throws Exception {
     try (FakeNode node = new FakeNode((exchange, _) -> FakeNode.say(exchange, 200, RECEIPT))) {
-      errorsOf(node, "return");
+      errorsOf(node, "warm return");
 
-      assertThat(node.requests).hasSize(1);
+      assertThat(node.requests).hasSize(2);
     }
   }
 

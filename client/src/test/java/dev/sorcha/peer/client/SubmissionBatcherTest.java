@@ -46,12 +46,13 @@ final class SubmissionBatcherTest {
     return batch.stream().map(each -> CompletableFuture.completedFuture(responseTo(each))).toList();
   }
 
-  /** Submits transactions that gather behind an earlier one, and so share a batch. */
+  /** Submits transactions that share a batch. */
   private List<CompletableFuture<Receipt>> submitTogether(int count) {
-    var _ = batcher.submit(new byte[1]);
-    return IntStream.range(0, count)
-        .mapToObj(it -> batcher.submit(new byte[] {(byte) it}))
-        .toList();
+    synchronized (batcher) {
+      return IntStream.range(0, count)
+          .mapToObj(it -> batcher.submit(new byte[] {(byte) it}, Wait.none(), ""))
+          .toList();
+    }
   }
 
   @Test
@@ -61,7 +62,7 @@ final class SubmissionBatcherTest {
       var _ = each.thenAccept(receipt -> sequences.add(receipt.sequence()));
     }
     start.complete(true);
-    batcher.awaitAnswers(System.nanoTime() + TIMEOUT.toNanos());
+    batcher.close(System.nanoTime() + TIMEOUT.toNanos());
 
     assertThat(sequences).containsExactly(0L, 1L, 2L);
   }
@@ -81,8 +82,8 @@ final class SubmissionBatcherTest {
     var closed =
         submitTogether(2)
             .get(0)
-            .thenRun(() ->
-                assertThatCode(() -> batcher.awaitAnswers(deadline)).doesNotThrowAnyException());
+            .thenRun(
+                () -> assertThatCode(() -> batcher.close(deadline)).doesNotThrowAnyException());
     start.complete(true);
 
     assertThat(closed).succeedsWithin(TIMEOUT);
@@ -99,11 +100,11 @@ final class SubmissionBatcherTest {
   @Test
   void cancelledWaitsGiveTheirPlacesBack() {
     for (int i = 0; i < 64; i++) {
-      batcher.submitAlone(new byte[1], Wait.custody(), "").cancel(false);
+      batcher.submit(new byte[1], Wait.custody(), "").cancel(false);
     }
     start.complete(true);
 
-    assertThat(batcher.submitAlone(new byte[1], Wait.custody(), "")).succeedsWithin(TIMEOUT);
+    assertThat(batcher.submit(new byte[1], Wait.custody(), "")).succeedsWithin(TIMEOUT);
   }
 
   @Test

@@ -2,85 +2,118 @@ package dev.sorcha.peer.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.client.SubmissionQueue.Waiting;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Each transaction is one byte, which is also its name. */
 final class SubmissionQueueTest {
 
-  private static final int ROOM = 1_000;
+  private static final int ROOM = 1 << 20;
+  private static final Duration HOUR = Duration.ofHours(1);
 
-  private final SubmissionQueue queue = new SubmissionQueue();
+  private final SubmissionQueue queue = new SubmissionQueue("");
+  private final Map<Integer, CompletableFuture<Receipt>> receipts = new HashMap<>();
 
-  /** Submits transactions of these sizes from one new thread. */
-  private List<Waiting> submit(int... sizes) throws InterruptedException {
-    List<Waiting> all = new ArrayList<>();
-    Thread thread =
-        new Thread(() -> {
-          for (int size : sizes) {
-            all.add(new Waiting(new byte[size], size, new CompletableFuture<>()));
-          }
-        });
-    thread.start();
-    thread.join();
-    all.forEach(queue::addLast);
-    return all;
+  private void add(Wait wait, Duration time, int... names) {
+    for (int name : names) {
+      CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+      receipts.put(name, receipt);
+      long deadlineNanos = System.nanoTime() + time.toNanos();
+      queue.add(
+          new SubmissionQueue.Waiting(new byte[] {(byte) name}, wait, deadlineNanos, receipt));
+    }
+  }
+
+  private static List<Integer> names(SubmissionQueue.OpenBatch batch) {
+    return batch.content().stream().map(it -> (int) it[0]).toList();
+  }
+
+  private static PeerException refusal(int status) {
+    return PeerException.of("HTTP_" + status, status, "no", Optional.empty());
+  }
+
+  private static List<CompletableFuture<Receipt>> outcomes(Integer... statuses) {
+    return Stream.of(statuses)
+        .map(status ->
+            status == 202
+                ? CompletableFuture.completedFuture(new Receipt("ab", 1, false))
+                : CompletableFuture.<Receipt>failedFuture(refusal(status)))
+        .toList();
+  }
+
+  private void complete() {
+    queue.removeEnded().forEach(SubmissionQueue.Waiting::complete);
   }
 
   @Test
-  void threadWaitsForItsOwnRequestAndHoldsUpNoOther() throws InterruptedException {
-    List<Waiting> busy = submit(1, 1, 1);
-    List<Waiting> first = queue.take(2, ROOM);
-    List<Waiting> other = submit(1);
+  void nextBatchWaitsForTheDiskButNotForCopies() {
+    add(Wait.custody(), HOUR, 1, 2);
+    add(Wait.none(), HOUR, 3);
+    var first = queue.take(ROOM);
+    assertThat(names(first)).containsExactly(1, 2);
+    assertThat(queue.isReady()).isFalse();
 
-    assertThat(first).isEqualTo(busy.subList(0, 2));
-    assertThat(queue.take(2, ROOM)).isEqualTo(other);
-    assertThat(queue.take(2, ROOM)).isEmpty();
-    queue.answered(first);
-    assertThat(queue.take(2, ROOM)).containsExactly(busy.get(2));
-    assertThat(queue.isEmpty()).isTrue();
+    first.onStored();
+
+    assertThat(queue.isReady()).isTrue();
   }
 
   @Test
-  void threadsShareARequestAndTakeTurns() throws InterruptedException {
-    List<Waiting> busy = submit(1, 1, 1, 1);
-    List<Waiting> other = submit(1);
+  void onlyTheTransactionsOfOtherThreadsPassOneWithAnotherWait() throws InterruptedException {
+    add(Wait.custody(), HOUR, 1);
+    add(Wait.none(), HOUR, 2);
+    add(Wait.custody(), HOUR, 3);
+    Thread.ofPlatform().start(() -> add(Wait.custody(), HOUR, 4)).join();
 
-    queue.answered(queue.take(2, ROOM));
-
-    assertThat(queue.take(2, ROOM)).containsExactly(other.get(0), busy.get(2));
+    assertThat(Stream.generate(() -> names(queue.take(ROOM))).limit(3))
+        .containsExactly(List.of(1, 4), List.of(2), List.of(3));
   }
 
   @Test
-  void transactionAboveTheLimitGetsTheNextRequestForItself() throws InterruptedException {
-    List<Waiting> small = submit(1);
-    List<Waiting> large = submit(ROOM + 1);
-    submit(1);
+  void refusedTransactionFailsAloneAndPostponedOnesStayInFront() {
+    add(Wait.none(), HOUR, 1, 2, 3, 4);
+    var batch = queue.take(ROOM);
+    add(Wait.none(), HOUR, 5);
 
-    assertThat(queue.take(9, ROOM)).isEqualTo(small);
-    assertThat(queue.take(9, ROOM)).isEqualTo(large);
+    assertThat(batch.onOutcomes(outcomes(422, 202, 429, 429))).isEmpty();
+    batch.end(null, false);
+    complete();
+
+    assertThat(receipts.get(1)).isCompletedExceptionally();
+    assertThat(receipts.get(2)).isCompleted();
+    var next = queue.take(ROOM);
+    assertThat(names(next)).containsExactly(3, 4, 5);
+    assertThat(next.onOutcomes(outcomes(429, 429, 429))).isPresent();
   }
 
   @Test
-  void repeatedSubmissionStaysInFrontOfLaterOnes() throws InterruptedException {
-    List<Waiting> all = submit(1, 1);
-    List<Waiting> refused = queue.take(1, ROOM);
+  void timeoutFailsOnlyTheTransactionsWhoseOwnTimeIsOver() {
+    add(Wait.none(), Duration.ZERO, 1, 2);
+    add(Wait.none(), HOUR, 3);
 
-    queue.answered(refused);
-    queue.addFirst(refused.get(0));
+    queue.take(1).end(refusal(503), true);
+    complete();
 
-    assertThat(queue.take(9, ROOM)).isEqualTo(all);
+    assertThat(receipts.get(1)).isCompletedExceptionally();
+    assertThat(receipts.get(2)).isCompletedExceptionally();
+    assertThat(names(queue.take(ROOM))).containsExactly(3);
   }
 
   @Test
-  void oldestSubmissionsOfEveryThreadExpire() throws InterruptedException {
-    List<Waiting> one = submit(1, 9);
-    List<Waiting> other = submit(2);
+  void closingFailsEveryTransaction() {
+    add(Wait.none(), HOUR, 1, 2);
 
-    assertThat(queue.removeWhile(each -> each.deadlineNanos < 5))
-        .containsExactly(one.get(0), other.get(0));
-    assertThat(queue.take(9, ROOM)).containsExactly(one.get(1));
+    queue.take(1).end(new CancellationException(), false);
+    complete();
+
+    assertThat(receipts.values()).allMatch(CompletableFuture::isCancelled);
+    assertThat(queue.heldBytes()).isZero();
   }
 }

@@ -58,7 +58,10 @@ final class UnobservedTest {
   @Test
   void closingAcceptsIgnoredSuccesses() throws Exception {
     String receipt = "{\"hash\":\"ab\",\"sequence\":7,\"already\":false}";
-    try (FakeNode node = new FakeNode((exchange, _) -> FakeNode.say(exchange, 202, receipt))) {
+    try (FakeNode node =
+        new FakeNode((exchange, request) ->
+            FakeNode.say(
+                exchange, 200, request.contains("/batch") ? "[" + receipt + "]" : receipt))) {
       try (PeerClient peer = node.client().build()) {
         var _ = peer.submit(new byte[1]);
         var _ = peer.submit(new byte[1], Wait.custody());

@@ -18,7 +18,6 @@ import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
 import dev.sorcha.peer.core.boundary.Router;
-import dev.sorcha.peer.core.boundary.StatementPage;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.config.NodeConfig;
@@ -72,6 +71,7 @@ import dev.sorcha.peer.core.wiring.transactions.LeafSubmissions;
 import dev.sorcha.peer.core.wiring.transactions.Senders;
 import dev.sorcha.peer.core.wiring.transactions.StoreResults;
 import dev.sorcha.peer.core.wiring.transactions.Submissions;
+import dev.sorcha.peer.core.wiring.transactions.TraceQuestions;
 import dev.sorcha.peer.core.wiring.transactions.UnaryTransactions;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,6 +106,7 @@ public final class PeerCore {
   private final Guard guard;
   private final Budgets budgets;
   private final Traces traces;
+  private final TraceQuestions traceQuestions;
   private final Summaries summaries;
   private final Refills refills;
   private final LeafRepairs leafRepairs;
@@ -133,6 +134,11 @@ public final class PeerCore {
   private final Conditions conditions;
   private final HubLinks hubs;
   private final IdleMode idle;
+
+  private boolean hasDisk = true;
+
+  /** Also true if the node needs none. */
+  private boolean hasValidator = true;
 
   /** The core of a node that takes no messages from leaves. */
   public PeerCore(NodeConfig config, RandomGenerator random) {
@@ -199,6 +205,8 @@ public final class PeerCore {
             liveness,
             random);
     this.reconcile = catchUp.reconcile();
+    this.traceQuestions =
+        new TraceQuestions(traces, links, members, gossip, catchUp, !config.pinsKeys());
     this.lifecycle =
         new PeerLifecycle(
             directory,
@@ -278,8 +286,7 @@ public final class PeerCore {
             senders);
     this.unaryTransactions = new UnaryTransactions(gossip, outbox, submissions, senders);
     this.stored =
-        new StoreResults(
-            config.gossip(), gossip, large, outbox, catchUp, submissions, imports, links);
+        new StoreResults(gossip, large, outbox, catchUp, submissions, imports, senders, links);
   }
 
   /** Handles one input and returns its effects, in order. */
@@ -335,8 +342,7 @@ public final class PeerCore {
       case Input.AddressAsked(var fresh, var replyTo) ->
           addressing.onAddressAsked(fresh, replyTo, now, out);
 
-      case Input.TraceAsked(var id, var replyTo) ->
-          traces.onAsked(id, askable(), replyTo, now, out);
+      case Input.TraceAsked asked -> traceQuestions.onAsked(asked, now, out);
       case Input.SummariesAsked(var replyTo) -> out.tell(replyTo, summaries.report(now));
       case Input.NeighboursAsked(var replyTo) -> out.tell(replyTo, catchUp.neighbours(now));
       case Input.InquiryAsked asked -> catchUp.onInquiryAsked(asked, now, out);
@@ -400,12 +406,13 @@ public final class PeerCore {
         membership.onVouched(vouched, now, out);
         relaying.onVouched(vouched.peer());
       }
+      case Input.Revoked(var peers) -> membership.onRevoked(peers, now, out);
       case Input.Excluded(var peer, var byPeer, var why, var detail) ->
           out.publish(new NodeEvent.Excluded(peer, byPeer, why, detail));
       case Input.AgreementAsked(var replyTo) ->
           out.tell(replyTo, new Report.Agreement(membership.findAgreeing(out)));
-      case Input.StatementsKnown(var statements) -> {
-        membership.onStatements(StatementPage.of(statements), Optional.empty(), now, out);
+      case Input.StatementsKnown known -> {
+        membership.onKnown(known, now, out);
         relaying.onPeersChanged();
       }
 
@@ -413,28 +420,28 @@ public final class PeerCore {
       case Input.Committed(var answers) -> onCommitted(answers, now, out);
       case Input.Accepted accepted -> submissions.onAccepted(accepted, now, out);
       case Input.Kept kept -> stored.onKept(kept, now, out);
-      case Input.Dropped dropped -> stored.onDropped(dropped, now, out);
+      case Input.Dropped dropped -> {
+        dropped.rejection().ifPresent(reason -> traces.onRejected(dropped.id(), reason));
+        stored.onDropped(dropped, now, out);
+      }
       case Input.Flushed() -> stored.onFlushed(out);
       case Input.SaveFailed(var change, var detail) ->
           stored.onNotSaved(change, Report.Refusal.STORAGE_ERROR, detail, now, out);
       case Input.SaveRefused(var change, var code, var detail) ->
           stored.onNotSaved(change, code, detail, now, out);
-      case Input.StorageChanged(var canStore) -> {
-        conditions.onStorageChanged(canStore, now, out);
-        leafRepairs.onStorageChanged(canStore);
-        stored.onStorageChanged(canStore, now, out);
-      }
+      case Input.StorageChanged(var works) -> onStoringChanged(works, hasValidator, now, out);
+      case Input.ValidatorChanged(var isPresent) -> onStoringChanged(hasDisk, isPresent, now, out);
+      case Input.InvalidRetried() -> stored.onInvalidRetried();
       case Input.IndexingChanged(var canIndex) -> conditions.onIndexingChanged(canIndex);
       case Input.Suspended(var subscriber, var after, var through) ->
           out.publish(new NodeEvent.SubscriberSuspended(subscriber, after, through));
       case Input.OfRepair ofRepair -> repairing.onInput(ofRepair, catchUp.reader(), now, out);
-      case Input.Judged judged -> stored.onJudged(judged, out);
       case Input.Loaded(var id, var body, var reader) ->
           stored.onLoaded(id, body, reader, now, out);
       case Input.LoadFailed(var id, var reader) -> gossip.server().onLoadFailed(id, reader, out);
 
       case Input.StoredChecked(var ids) -> gossip.storeChecks().onChecked(ids, now, out);
-      case Input.SpillAnswered response -> submissions.onSpillAnswered(response, now, out);
+      case Input.SpillAnswered response -> outbox.onSpillAnswered(response, now, out);
       case Input.BodiesLoaded loaded -> stored.onBodiesLoaded(loaded, now, out);
       case Input.Staged(var id, var chunkIndex) -> {
         large.onStaged(id, chunkIndex, catchUp.reader().firstSeen(id), now, out);
@@ -460,6 +467,16 @@ public final class PeerCore {
         linkedPeers.onStopping(out);
       }
     }
+  }
+
+  /** A node can store new transactions only while both its disk and its validator work. */
+  private void onStoringChanged(boolean disk, boolean validator, Instant now, Effects out) {
+    hasDisk = disk;
+    hasValidator = validator;
+    boolean canStore = disk && validator;
+    conditions.onStorageChanged(canStore, now, out);
+    leafRepairs.onStorageChanged(canStore);
+    stored.onStorageChanged(canStore, now, out);
   }
 
   private void onCommitted(List<Input.OfStore> answers, Instant now, Effects out) {
@@ -618,8 +635,7 @@ public final class PeerCore {
         catchUp.hints().onStored(from, ids, now, out);
         submissions.onStored(from, ids, now, out);
       }
-      case Frame.Declined(var ids, var reason) ->
-          submissions.onDeclined(from, ids, reason, now, out);
+      case Frame.Declined declined -> submissions.onDeclined(from, declined, now, out);
       case Frame.AskPeers(var max) -> directory.lists().onAskPeers(from, max, now, out);
       case Frame.Peers peers ->
           linkedPeers.onPeers(from, links.streams().hostOf(link), peers, now, out);
@@ -636,14 +652,7 @@ public final class PeerCore {
         relaying.onPeersChanged();
       }
       case Frame.Recon recon -> incoming.onRecon(from, recon, now, out);
-      case Frame.Trace.Ask(var id) ->
-          gossip.checkStored(
-              from,
-              senders.isMember(from),
-              id,
-              now,
-              out,
-              (held, at, next) -> traces.onAsk(from, id, held, at, next));
+      case Frame.Trace.Ask(var id) -> traceQuestions.onAsk(from, id, now, out);
       case Frame.Trace.Told told -> traces.onTold(from, told, now, out);
       case Frame.Summary summary -> summaries.onFrame(from, summary, now, out);
       case Frame.Condition(var condition) -> conditions.onReported(link, from, condition);
@@ -652,15 +661,6 @@ public final class PeerCore {
       case Frame.Large chunked -> incoming.onLarge(from, chunked, now, out);
       case Frame.History history -> incoming.onHistory(from, history, now, out);
     }
-  }
-
-  /** Peers with a link that understand our frames. */
-  private List<PeerId> askable() {
-    return links.reachable().stream()
-        .filter(peer ->
-            links.route(peer) instanceof Router.Route.Stream(var link, var dialect)
-                && dialect == Dialect.OURS)
-        .toList();
   }
 
   /** Peers that can be asked for a stored body: by our frames, or by the calls of a fallback. */

@@ -157,8 +157,7 @@ final class BannedPeerTest {
             List.of(),
             saved(before),
             Optional.of(1L),
-            List.of(Reputation.ofBanned(ban)),
-            List.of());
+            List.of(Reputation.ofBanned(ban)));
     TestNode next = TestNode.startedWith(stored);
 
     assertThat(stored.peers()).hasSize(1);

@@ -26,7 +26,6 @@ import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.config.NodeConfig;
-import dev.sorcha.peer.core.gossip.GossipConfig;
 import dev.sorcha.peer.core.link.LeafLinks;
 import dev.sorcha.peer.core.members.SampleStatements;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -61,8 +60,7 @@ final class HubTest {
   private final Map<TxId, Envelopes.Parsed> signed = new HashMap<>();
   private final TestNode hub =
       new TestNode(
-          NodeConfig.defaults(info(500)).withGossip(GossipConfig.DEFAULT.withObeysVerdicts(true)),
-          body -> Optional.ofNullable(signed.get(body.id())));
+          NodeConfig.defaults(info(500)), body -> Optional.ofNullable(signed.get(body.id())));
 
   private int signatureChecks;
   private boolean areSignaturesValid = true;
@@ -344,20 +342,6 @@ final class HubTest {
 
     learns(SampleStatements.removal(peer(3)));
     assertThat(savedHolds()).isEmpty();
-  }
-
-  @Test
-  void envelopeThatASubscriberHasRejectedIsDeclined() {
-    PeerId leaf = leafUp(2);
-    Transaction sale = envelope(leaf, "sales.north");
-    offers(fullMemberUp(1), sale);
-    hub.happens(new Input.Kept(sale.id()));
-    hub.happens(new Input.Judged(sale.id(), sale.size(), "validator", false, "no such till", true));
-
-    hub.sends(leaf, TestNode.announce(true, sale));
-
-    assertThat(hub.framesTo(leaf, hub.written()))
-        .containsExactly(new Frame.Declined(List.of(sale.id()), DeclineReason.OTHER));
   }
 
   @Test

@@ -67,12 +67,12 @@ final class ImportsTest {
     assertThat(told(node.written())).isEmpty();
     node.happens(new Input.Flushed());
     assertThat(told(node.written()))
-        .containsExactly(new Report.Imported(2, 0, Optional.empty(), ""));
+        .containsExactly(new Report.Imported(2, 0, 0, Optional.empty(), ""));
 
     imports(true, ONE);
     node.happens(new Input.Kept(ONE.id(), true, true));
     assertThat(told(node.written()))
-        .containsExactly(new Report.Imported(1, 1, Optional.empty(), ""));
+        .containsExactly(new Report.Imported(1, 1, 0, Optional.empty(), ""));
   }
 
   @Test
@@ -205,7 +205,7 @@ final class ImportsTest {
             new Change.Keep(TWO, WRITER, true), Report.Refusal.DISK_LOW, "no space"));
     assertThat(told(node.written()))
         .containsExactly(
-            new Report.Imported(1, 0, Optional.of(Report.Refusal.DISK_LOW), "no space"));
+            new Report.Imported(1, 0, 0, Optional.of(Report.Refusal.DISK_LOW), "no space"));
   }
 
   @Test

@@ -283,6 +283,9 @@ final class LinkedPeersTest {
         .containsExactly(
             new Effect.Tell(new ReplyTo<>(7), new Report.Removed(peer(1), true)),
             new Effect.Tell(new ReplyTo<>(8), new Report.Removed(peer(2), false)));
+    assertThat(written.stream().takeWhile(it -> !(it instanceof Effect.Tell)))
+        .as("what precedes the answer")
+        .contains(new Effect.Save(new Change.Forget(peer(1))));
     assertThat(written).contains(new Effect.Close(link, CloseReason.REMOVED));
     assertThat(events(NodeEvent.PeerDown.class, written)).hasSize(1);
     assertThat(node.status().peers()).isEmpty();

@@ -88,4 +88,18 @@ final class OldPeersTest {
 
     assertThat(node.status().catchingUp().areLogsRead()).isTrue();
   }
+
+  @Test
+  void olderPeerIsShownAsRefusedUntilItIsUpgraded() {
+    TestNode node = TestNode.alone();
+    node.dialled(1);
+    node.sends(PEER, helloOf(0));
+    node.peerDown(PEER);
+    assertThat(node.status().peers().getFirst().presence().word()).isEqualTo("refused");
+    assertThat(node.status().network().active()).isZero();
+
+    node.peerUp(1);
+    node.peerDown(PEER);
+    assertThat(node.status().peers().getFirst().presence().word()).isNotEqualTo("refused");
+  }
 }

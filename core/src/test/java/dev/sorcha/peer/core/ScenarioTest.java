@@ -392,6 +392,7 @@ final class ScenarioTest {
           case Change.Revive revive -> {}
           case Change.Discard discard -> {}
           case Change.Pin pin -> {}
+          case Change.Forget forget -> {}
           case Change.NewRepairSource source -> {}
           case Change.NoRepairSource none -> {}
           case Change.Peers peers -> {}
@@ -459,7 +460,7 @@ final class ScenarioTest {
                 + (custody ? " wants custody" : "");
         case Frame.NotFound(var ids) -> "NotFound " + shown(ids);
         case Frame.Stored(var ids, var held) -> "Stored " + shown(ids);
-        case Frame.Declined(var ids, var reason) -> "Declined " + reason + " " + shown(ids);
+        case Frame.Declined(var ids, var reason, _) -> "Declined " + reason + " " + shown(ids);
         case Frame.AskPeers ask -> "AskPeers";
         case Frame.Peers(var peers, var total) -> "Peers of " + total;
         case Frame.Ping ping -> "Ping";

@@ -293,4 +293,16 @@ final class StatementReplicationTest {
     assertThat(only(Effect.Publish.class, effects))
         .anyMatch(one -> one.event() instanceof NodeEvent.MemberRemoved removed && removed.self());
   }
+
+  @Test
+  void storedRemovalIsNoNewsUnlessItIsThatOfThisNode() {
+    List<Statement> stored = List.of(removal(key(70)), removal(TestNode.SELF));
+
+    node.happens(new Input.StatementsKnown(stored, true));
+
+    assertThat(only(Effect.Publish.class, node.written()))
+        .filteredOn(published -> published.event() instanceof NodeEvent.MemberRemoved)
+        .extracting(published -> ((NodeEvent.MemberRemoved) published.event()).self())
+        .containsExactly(true);
+  }
 }

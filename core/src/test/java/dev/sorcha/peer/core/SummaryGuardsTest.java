@@ -13,7 +13,9 @@ import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.boundary.SummaryAudience;
 import dev.sorcha.peer.core.boundary.Timer;
 import dev.sorcha.peer.core.boundary.Usage;
+import dev.sorcha.peer.core.health.MemberHealth;
 import dev.sorcha.peer.core.health.NetworkOverview;
+import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
 import dev.sorcha.peer.core.model.Roles;
@@ -50,7 +52,8 @@ final class SummaryGuardsTest {
         List.of(),
         new NodeSummary.Figures(0, 0, 1, 2, 0, 0, Optional.empty()),
         List.of(),
-        0);
+        0,
+        Optional.empty());
   }
 
   private static SharedSummary.Aged entry(PeerId id, int edition, String name) {
@@ -227,6 +230,67 @@ final class SummaryGuardsTest {
     assertThat(report().all()).hasSize(Frame.Summary.MAX_MEMBERS);
     assertThat(nameOf(honest)).contains("honest");
     assertThat(node.status().usages()).contains(new Usage(Usage.Resource.SUMMARIES, 2_000, 2_000));
+  }
+
+  private NetworkOverview overview() {
+    return NetworkOverview.of(
+        node.status(), report(), List.of(), List.of(), PeerNames.NONE, Samples.START);
+  }
+
+  @Test
+  void revokedPeerIsNotMissedUntilItIsReinstated() {
+    node.peerUp(1);
+    PeerId revoked = node.peerUp(2);
+
+    node.happens(new Input.Revoked(List.of(revoked, TestNode.SELF)));
+
+    assertThat(node.status().state()).isEqualTo(NetworkState.ONLINE);
+    assertThat(overview().headline()).isEqualTo("All 2 members are online");
+    assertThat(overview().groupCount()).isOne();
+    assertThat(overview().members())
+        .filteredOn(it -> it.state() == MemberHealth.State.REVOKED)
+        .extracting(MemberHealth::id)
+        .containsExactly(revoked);
+
+    node.happens(new Input.Revoked(List.of()));
+    assertThat(overview().members()).hasSize(2);
+  }
+
+  @Test
+  void hearsayOfARevocationExplainsOnlyAMemberThatIsAway() {
+    PeerId teller = node.peerUp(1);
+    PeerId linked = node.peerUp(2);
+    shares(SummaryAudience.PEERS);
+    Duration silence = Duration.ofSeconds(30);
+    answers(teller, new SharedSummary.Aged(entry(FAR, 1, "far").shared(), silence, silence));
+    assertThat(overview().attention()).isOne();
+    NodeSummary plain = summary("teller");
+    var revoked =
+        new NodeSummary.Revocations(
+            List.of(), List.of(SharedSummary.linkTo(FAR), SharedSummary.linkTo(linked)));
+    var telling =
+        new NodeSummary(
+            "teller",
+            "1.0",
+            false,
+            false,
+            Instant.EPOCH,
+            "healthy",
+            List.of(),
+            List.of(),
+            plain.figures(),
+            List.of(),
+            0,
+            Optional.empty(),
+            revoked,
+            NodeSummary.Tables.UNKNOWN);
+
+    pushes(
+        teller,
+        new SharedSummary.Aged(
+            new SharedSummary(teller, 2, telling, List.of(), false), Duration.ZERO, Duration.ZERO));
+
+    assertThat(overview().headline()).isEqualTo("All 3 members are online");
   }
 
   @Test

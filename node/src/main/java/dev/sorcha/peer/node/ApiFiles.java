@@ -49,6 +49,7 @@ record ApiFiles(
   static ApiFiles load(ListenerSettings settings, Path dataDir, ApiToken token)
       throws StartException {
     try {
+      check(settings, dataDir);
       Tokens tokens = Tokens.load(dataDir, token, settings.tokens());
       if (settings.certificate().isPresent()) {
         return new ApiFiles(
@@ -62,9 +63,6 @@ record ApiFiles(
             false,
             true);
       }
-      if (settings.key().isPresent()) {
-        throw new IOException("Api.KeyPath is set without Api.CertificatePath (set both)");
-      }
       boolean apiTls =
           !Hosts.isLoopback(settings.apiAddress()) || !Hosts.isLoopback(settings.apiGrpcAddress());
       return new ApiFiles(
@@ -77,6 +75,17 @@ record ApiFiles(
           apiTls);
     } catch (IOException wrong) {
       throw new StartException("api", 78, Errors.messageOf(wrong), wrong);
+    }
+  }
+
+  /** Refuses configured files that are unusable, and writes nothing. */
+  static void check(ListenerSettings settings, Path dataDir) throws IOException {
+    Tokens.check(dataDir, settings.tokens());
+    if (settings.certificate().isPresent()) {
+      ServerCertificate.check(
+          settings.certificate().get(), settings.key(), settings.certificatePassword());
+    } else if (settings.key().isPresent()) {
+      throw new IOException("Api.KeyPath is set without Api.CertificatePath (set both)");
     }
   }
 

@@ -6,6 +6,7 @@ import dev.sorcha.peer.api.service.Waiter;
 import dev.sorcha.peer.api.service.admin.LogLevel;
 import dev.sorcha.peer.api.service.admin.NetworkAdmin;
 import dev.sorcha.peer.api.service.admin.NodeControl;
+import dev.sorcha.peer.api.service.validation.Validation;
 import dev.sorcha.peer.base.facts.Reloaded;
 import dev.sorcha.peer.base.lifecycle.StartContext;
 import dev.sorcha.peer.base.lifecycle.StopSignal;
@@ -118,8 +119,13 @@ final class ApiWiring {
     }
 
     @Override
-    public CompletableFuture<Optional<Finding>> dismiss(FindingCode code) {
-      return node.health().dismiss(code);
+    public CompletableFuture<Optional<Finding>> dismiss(FindingCode code, Optional<String> cause) {
+      return node.health().dismiss(code, cause);
+    }
+
+    @Override
+    public Optional<Validation> validation() {
+      return node.engine().validation();
     }
 
     @Override

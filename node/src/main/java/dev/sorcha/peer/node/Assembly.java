@@ -143,24 +143,10 @@ final class Assembly {
         NetworkSetup.of(directory.path(), settings.security(), context.wallClock());
     Purposes.require(directory.path(), setup.purposes(settings));
     Rollbacks.markRestoredMembership(directory.path(), setup, context.wallClock().instant());
-    if (setup.isLeaf()) {
-      requireRoomForPackedEnvelopes();
-    }
+    StartChecks.requireRoomForPackedEnvelopes(settings, setup);
     new StartReport(context, setup).identity(directory.path());
     OtlpNode otlp = new OtlpNode(setup.identity().id(), settings.name(), PeerNode.VERSION);
     return new Self(directory, setup, setup.roles(settings.roles()), otlp);
-  }
-
-  private void requireRoomForPackedEnvelopes() throws StageException {
-    int limit = settings.gossip().maxTransactionBytes();
-    if (limit < SizeLimits.HIGH) {
-      throw new StageException(
-          "identity",
-          StageException.CONFIGURATION,
-          new IOException(
-              "TransactionDistribution.MaxTransactionSize: %d bytes (expected: at least %dKiB on a leaf)"
-                  .formatted(limit, SizeLimits.HIGH >> 10)));
-    }
   }
 
   private Adapters openAdapters(Self self) throws StageException, StoreException, IOException {
@@ -188,6 +174,7 @@ final class Assembly {
     engine.load(self.setup().bootstrap(settings.bootstrap()));
     // It must see every certificate and removal that peers bring.
     KeyDirectory keys = KeyDirectory.open(self.setup(), store, context.wallClock());
+    keys.reportRevokedTo(revoked -> mailbox.put(new Input.Revoked(revoked)));
     PeerNetwork network =
         PeerNetwork.open(
             context,
@@ -195,7 +182,7 @@ final class Assembly {
             exposure.listenHost(),
             environment.wire(),
             store.loader()::readChunk,
-            store::savingBytes,
+            engine::savingBytes,
             environment.inputFilter().apply(mailbox));
     return new Adapters(spans, storage, engine, exposure, network, keys);
   }
@@ -246,7 +233,11 @@ final class Assembly {
             .withLimits(inForce.limits());
     EventLoop loop =
         engine.loop(
-            engine.newCore(config, self.setup().rules().network(), signatures),
+            engine.newCore(
+                config,
+                self.setup().rules().network(),
+                TopicWiring.acceptedNetworks(settings, self.setup()),
+                signatures),
             network.port(),
             addresses::lookUp,
             observer,
@@ -279,6 +270,7 @@ final class Assembly {
             PeerNode.VERSION,
             self.roles(),
             trust.member().isPresent(),
+            self.setup().isClosed(),
             mailbox,
             new SizeLimits(
                 dataDir,
@@ -289,6 +281,7 @@ final class Assembly {
             self.setup().identity().id(),
             self.setup().rules(),
             () -> trust.member().map(LocalMember::roster),
+            adapters.keys()::names,
             summaries::names,
             dataDir);
     core.journal().useNames(names::latest);
@@ -308,6 +301,7 @@ final class Assembly {
         TopicWiring.startValues(context, topics, adapters.engine()::retention);
     core.monitoring().watch(topics.resources());
     core.monitoring().metrics().watchMessages(topics::counts);
+    core.monitoring().metrics().watchValidation(adapters.engine()::validationFacts);
     TopicWiring.watchTables(values, core.monitoring().metrics());
     HealthSources sources =
         new HealthSources(
@@ -324,7 +318,10 @@ final class Assembly {
             core.observations(),
             listenerFiles,
             names,
-            summaries);
+            summaries,
+            self.setup().isClosed() || self.setup().network().isPresent()
+                ? adapters.engine()::validationFacts
+                : () -> adapters.engine().validationFacts().withoutSenders());
     NodeHealth health = NodeHealth.start(context, sources, core.monitoring(), core.journal());
     parts.add(InterfaceMonitor.start(() -> mailbox.put(new Input.NetworkChanged())));
     return new NodeParts(

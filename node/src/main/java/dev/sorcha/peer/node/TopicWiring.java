@@ -5,6 +5,7 @@ import dev.sorcha.peer.api.service.Backend;
 import dev.sorcha.peer.api.service.Waiter;
 import dev.sorcha.peer.api.service.publishing.Submitter;
 import dev.sorcha.peer.api.service.reading.TableMessages;
+import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.base.config.TopicSettings;
 import dev.sorcha.peer.base.lifecycle.StartContext;
 import dev.sorcha.peer.base.worker.WorkerThread;
@@ -56,10 +57,6 @@ final class TopicWiring {
       IntSupplier sizeLimit) {
     NodeIdentity identity = setup.identity();
     // The log of a network that has become private has envelopes from before that.
-    Set<String> networks = new HashSet<>();
-    networks.add(setup.rules().network());
-    networks.add(context.settings().security().network());
-    setup.network().ifPresent(network -> networks.add(network.about().name()));
     var neighbours =
         new CoreNeighbours(
             identity.id(), context.mailbox(), () -> trust.member().map(LocalMember::roster));
@@ -70,7 +67,7 @@ final class TopicWiring {
             EnvelopeSigner.preferringNative(
                 new KeyPair(identity.certificate().getPublicKey(), identity.key()), signatures),
             setup.rules().network(),
-            networks,
+            acceptedNetworks(context.settings(), setup),
             context.settings().gossip().maxTransactionBytes(),
             key -> keys.originOf(key, trust.member().map(LocalMember::roster)),
             neighbours,
@@ -133,5 +130,14 @@ final class TopicWiring {
         .filter(member -> names.contains(member.name()))
         .map(Roster.Member::id)
         .toList();
+  }
+
+  /** The names of the network that an envelope may have. */
+  static Set<String> acceptedNetworks(NodeSettings settings, NetworkSetup setup) {
+    Set<String> networks = new HashSet<>();
+    networks.add(setup.rules().network());
+    networks.add(settings.security().network());
+    setup.network().ifPresent(network -> networks.add(network.about().name()));
+    return networks;
   }
 }

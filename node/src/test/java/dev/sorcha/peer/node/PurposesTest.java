@@ -39,6 +39,15 @@ final class PurposesTest {
   }
 
   @Test
+  void validationIsRemembered() {
+    NodeSettings validating =
+        NodeSettings.defaults("elm", folder)
+            .with(changes -> changes.gossip = changes.gossip.withValidates(true));
+
+    assertThat(Purpose.of(validating)).containsExactly(Purpose.VALIDATION);
+  }
+
+  @Test
   void droppingOnePurposeKeepsTheOthers() throws Exception {
     Purposes.require(folder, Set.of(Purpose.ARCHIVE));
     Purposes.require(folder, Set.of(Purpose.ARCHIVE, Purpose.ALLOW_LIST));

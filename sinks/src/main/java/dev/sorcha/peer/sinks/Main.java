@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /** Runs one sink or MQTT bridge until the process is told to end. */
 final class Main {
 
+  /** The most items that a crash repeats, which a sink must be able to recognise. */
+  private static final int WINDOW = 256;
+
   /** As those of the node's commands. */
   private static final int REFUSED = 6;
 
@@ -71,7 +74,7 @@ final class Main {
                 ? Optional.empty()
                 : Optional.of(
                     new Forwarder(
-                        settings.reading(client, client.subscriber(name)),
+                        settings.reading(client, client.subscriber(name).window(WINDOW)),
                         settings.terms(),
                         opener.get(),
                         settings.rejectionPolicy(client),

@@ -6,6 +6,7 @@ import dev.sorcha.peer.sinks.packets.MqttArrival.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -124,7 +125,7 @@ final class MqttBacklog {
       batch.add(each.next());
       bytes += batch.getLast().sizeBytes();
     }
-    return batch;
+    return Collections.unmodifiableList(batch);
   }
 
   /** Removes the oldest messages, which are finished, and returns the IDs to acknowledge. */

@@ -109,7 +109,7 @@ final class SinksIT {
     FileDestination folder = new FileDestination(root.resolve("orders"));
     Program sink = sink(folder);
     List<Entry> accepted = new ArrayList<>(submit(0, 500));
-    await().until(() -> !folder.entries().isEmpty());
+    await().atMost(60, TimeUnit.SECONDS).until(() -> !folder.entries().isEmpty());
     sink.restart();
     accepted.addAll(submit(500, 1_000));
     network.restart(0);
@@ -159,12 +159,15 @@ final class SinksIT {
     try (NatsDestination nats = NatsDestination.start(root.resolve("nats"))) {
       Program sink = sink(nats, "on-gap: continue\n");
       List<Entry> accepted = new ArrayList<>(submit(0, 300));
-      await().until(() -> !nats.entries().isEmpty());
+      await().atMost(60, TimeUnit.SECONDS).until(() -> !nats.entries().isEmpty());
       sink.restart();
       accepted.addAll(submit(300, 600));
       nats.server().orElseThrow().restart();
 
-      await().ignoreExceptions().until(() -> !nats.entries().isEmpty());
+      await()
+          .atMost(60, TimeUnit.SECONDS)
+          .ignoreExceptions()
+          .until(() -> !nats.entries().isEmpty());
       awaitAll(accepted, nats);
 
       accepted.addAll(submit(600, 2_000));

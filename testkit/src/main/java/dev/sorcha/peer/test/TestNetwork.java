@@ -12,16 +12,12 @@ import dev.sorcha.peer.node.StartException;
 import dev.sorcha.peer.node.StartupLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +29,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,10 +89,11 @@ public final class TestNetwork
 
   private final int size;
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
+  private final Ports claimed = new Ports();
   private final List<Integer> ports = new ArrayList<>();
 
   /** The ports of the HTTP API, the gRPC API and telemetry of each node, kept over restarts. */
-  private final Map<Integer, List<Integer>> localPorts = new HashMap<>();
+  private final Map<Integer, List<Integer>> localPorts = new ConcurrentHashMap<>();
 
   private volatile FaultInjector faults = FaultInjector.immediate();
   private final Map<TxId, TestNode> submissions = new LinkedHashMap<>();
@@ -186,51 +182,17 @@ public final class TestNetwork
   }
 
   /** Finds ports before the start, so that the nodes can know each other. */
-  private void reservePorts(int count) throws IOException {
-    List<ServerSocket> reserved = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        reserved.add(freePort());
-        faults.register(ports.size(), reserved.getLast().getLocalPort());
-        ports.add(reserved.getLast().getLocalPort());
-      }
-    } finally {
-      for (ServerSocket each : reserved) {
-        each.close();
-      }
+  private void reservePorts(int count) {
+    for (int i = 0; i < count; i++) {
+      int port = claimed.claim();
+      faults.register(ports.size(), port);
+      ports.add(port);
     }
   }
 
-  /**
-   * A port below the range from which systems choose. Otherwise an outgoing connection could get it
-   * while its node is down.
-   */
-  private ServerSocket freePort() throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(20_000, 32_768);
-      try {
-        if (!ports.contains(port)
-            && localPorts.values().stream().noneMatch(kept -> kept.contains(port))) {
-          return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-        }
-      } catch (BindException inUse) {
-        if (attempt >= 100) {
-          throw inUse;
-        }
-      }
-    }
-  }
-
-  private synchronized List<Integer> localPortsOf(int number) {
-    List<Integer> kept = localPorts.computeIfAbsent(number, _ -> new ArrayList<>());
-    while (kept.size() < 3) {
-      try (ServerSocket free = freePort()) {
-        kept.add(free.getLocalPort());
-      } catch (IOException none) {
-        throw new UncheckedIOException("no port is free", none);
-      }
-    }
-    return kept;
+  private List<Integer> localPortsOf(int number) {
+    return localPorts.computeIfAbsent(
+        number, _ -> List.of(claimed.claim(), claimed.claim(), claimed.claim()));
   }
 
   private List<Integer> others(int number) {
@@ -287,7 +249,7 @@ public final class TestNetwork
       TestNode node = new TestNode(this, number, folderOf(number), run(number, others(number)));
       nodes.add(node);
       return node;
-    } catch (IOException | StartException failure) {
+    } catch (StartException failure) {
       throw new IllegalStateException("the node did not start", failure);
     }
   }
@@ -328,21 +290,20 @@ public final class TestNetwork
   public void kill(int number) {
     if (!faults.isDead(number)) {
       faults.kill(number);
-      dying.put(number, Thread.ofVirtual().start(node(number).peer()::close));
+      dying.put(number, Thread.ofPlatform().daemon().start(node(number).peer()::close));
     }
   }
 
   /** Starts a node again, with its data folder and ports. A living one is stopped before. */
   public void restart(int number) {
     TestNode node = node(number);
-    Thread killed = dying.remove(number);
     try {
-      if (killed == null) {
-        node.peer().close();
-      } else {
-        killed.join();
-      }
+      // It stays on this list if the start fails, so that the next test does not wait for it.
+      dying
+          .computeIfAbsent(number, _ -> Thread.ofPlatform().daemon().start(node.peer()::close))
+          .join();
       node.restarted(run(number, others(number)));
+      dying.remove(number);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", stopped);
@@ -458,6 +419,7 @@ public final class TestNetwork
     if (classes.get() == 0) {
       start();
     }
+    Set.copyOf(dying.keySet()).forEach(this::restart);
   }
 
   @Override
@@ -492,7 +454,7 @@ public final class TestNetwork
   public void close() {
     nodes.forEach(TestNode::closeConnections);
     List<Thread> closing = new ArrayList<>(dying.values());
-    living().forEach(node -> closing.add(Thread.ofVirtual().start(node.peer()::close)));
+    living().forEach(node -> closing.add(Thread.ofPlatform().daemon().start(node.peer()::close)));
     try {
       for (Thread each : closing) {
         each.join();
@@ -500,6 +462,7 @@ public final class TestNetwork
       nodes.clear();
       ports.clear();
       localPorts.clear();
+      claimed.release();
       dying.clear();
       if (folder.isPresent()) {
         delete(folder.get());

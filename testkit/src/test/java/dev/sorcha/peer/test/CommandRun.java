@@ -20,6 +20,11 @@ record CommandRun(int exitCode, ByteArrayOutputStream written, String err) {
   }
 
   static CommandRun of(Path dataFolder, String... arguments) {
+    Stream<String> folder = Stream.of("--data-dir", dataFolder.toString());
+    return of(Stream.concat(Stream.of(arguments), folder).toList());
+  }
+
+  static CommandRun of(List<String> arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Console console =
@@ -29,8 +34,7 @@ record CommandRun(int exitCode, ByteArrayOutputStream written, String err) {
             new PrintStream(err, true, UTF_8),
             Map.of(),
             false);
-    Stream<String> folder = Stream.of("--data-dir", dataFolder.toString());
-    int code = Cli.run(console, Stream.concat(Stream.of(arguments), folder).toArray(String[]::new));
+    int code = Cli.run(console, arguments.toArray(String[]::new));
     return new CommandRun(code, out, err.toString(UTF_8));
   }
 

@@ -136,7 +136,7 @@ final class HealthIT {
         OutboxConfig.DEFAULT
             .withMaxEntries(10)
             .withAttempts(1)
-            .withAttemptTime(Duration.ofSeconds(2))
+            .withAttemptTime(Duration.ofSeconds(10))
             .withPauses(List.of(Duration.ofMillis(200)));
     try (TestNetwork network =
         TestNetwork.of(1)

@@ -557,13 +557,13 @@ abstract class PeerContract {
   }
 
   @Test
-  void laterVerdictReplacesTheEarlierOne() {
+  void acceptingVerdictWithdrawsTheRejection() {
     subscriber.consume(this::record).close();
     Receipt receipt = submit("one");
     get(subscriber.reject(receipt.hash(), "no funds"));
     assertThat(status(receipt).isRejected()).isTrue();
     get(subscriber.accept(receipt.hash()));
-    assertThat(status(receipt).verdicts()).containsExactly(new Verdict(name, true, ""));
+    assertThat(status(receipt).verdicts()).isEmpty();
   }
 
   @Test

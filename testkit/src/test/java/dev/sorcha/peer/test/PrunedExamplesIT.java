@@ -1,7 +1,6 @@
 package dev.sorcha.peer.test;
 
 import static dev.sorcha.peer.support.Command.CLASS_PATH;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class PrunedExamplesIT {
 
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
-  private static final String TRANSFER = "1 alice bob 250";
 
   private static final String LOOPBACK_ONLY =
       """
@@ -52,11 +50,10 @@ final class PrunedExamplesIT {
   private final List<Process> started = new ArrayList<>();
 
   @BeforeEach
-  void pruneOneMessageAndKeepAnotherAndATransaction() {
+  void pruneOneMessageAndKeepAnother() {
     String expiring = network.node(1).publish("orders", "expires").envelope();
     network.await(
         () -> NodeServices.of(network.node(0).peer()).reader().maxAssignedSequence() >= 1);
-    network.node(0).submit(TRANSFER.getBytes(UTF_8));
     network.node(0).publish("orders", "order 1");
     network.await(() -> network.node(0).find(expiring).isEmpty());
   }
@@ -71,11 +68,8 @@ final class PrunedExamplesIT {
   @Test
   void everyExampleReceivesWhatIsStillStored() throws Exception {
     Path data = network.node(0).dataFolder();
-    compile("examples/verdicts/src/main/java");
     compile("examples/plain-java/src/main/java");
 
-    java("Validator", data.toString());
-    awaitOutput(java("Register", data.toString()), "stored", "alice", "250");
     awaitOutput(start(Command.of("node", nodeExample(), data)), "received order 1");
 
     network.node(0).peer().close();

@@ -24,6 +24,8 @@ final class PublicApiTest {
   private static final String TYPES =
       """
       client.Accept
+      client.Candidate
+      client.Candidate$Source
       client.Consumer
       client.DeadLetterEntry
       client.Delivery
@@ -32,6 +34,7 @@ final class PublicApiTest {
       client.Gap
       client.Health
       client.Health$Finding
+      client.Invalid
       client.Message
       client.Message$KeyStatus
       client.Message$Missing
@@ -56,6 +59,7 @@ final class PublicApiTest {
       client.PeerException$DiskLow
       client.PeerException$Empty
       client.PeerException$Internal
+      client.PeerException$InvalidTransaction
       client.PeerException$KeyReused
       client.PeerException$MissingRight
       client.PeerException$NoSuchSubscriber
@@ -76,6 +80,8 @@ final class PublicApiTest {
       client.PeerException$TooManySubscribers
       client.PeerException$Unauthorized
       client.PeerException$Unreachable
+      client.PeerException$ValidationOff
+      client.PeerException$ValidatorAbsent
       client.PeerException$ValuesOff
       client.PeerException$WrongHost
       client.PublishReceipt
@@ -90,11 +96,16 @@ final class PublicApiTest {
       client.NodeCalls
       client.NodeCalls$Batch
       client.NodeCalls$Group
+      client.NodeCalls$Judgement
+      client.NodeCalls$Judgement$Kind
       client.NodeCalls$Outcome
       client.NodeCalls$Query
       client.NodeCalls$Source
       client.NodeCalls$TableUpdate
       client.NodeCalls$Terms
+      client.NodeCalls$Unjudged
+      client.TryLater
+      client.Validator
       client.ValueTable
       client.Values
       client.ValuesReceipt

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.sorcha.peer.client.PeerClient;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.Command;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -236,20 +234,6 @@ final class ReleaseIT {
             assertThat(shop.get("/orders").body())
                 .as(Files.readString(service))
                 .contains("order 1", "order 2", "order 3"));
-
-    Path verdicts = copy("examples/verdicts");
-    run(verdicts, maven("package"));
-    Path register = start(verdicts, JAVA, "-cp", "target/*", "Register", data);
-    Path validator = start(verdicts, JAVA, "-cp", "target/*", "Validator", data);
-    try (PeerClient peer = PeerClient.builder().dataFolder(Path.of(data)).build()) {
-      for (String transfer : List.of("no transfer", "1 alice bob 250")) {
-        peer.submit(transfer.getBytes(StandardCharsets.UTF_8)).toCompletableFuture().join();
-      }
-    }
-    awaitLine(register, "stored .*alice.*bob.*250");
-    assertThat(Files.readString(validator))
-        .as("envelopes get no verdict")
-        .containsOnlyOnce("rejected ");
 
     payInLedger(data, awaitLine(embedded, "received order 1 from (\\w+)"));
   }

@@ -17,13 +17,16 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Carries out what messages recommend, with the files that they name. */
 @Tag("system")
@@ -110,6 +113,43 @@ final class RemediesIT {
 
       network.awaitLinked();
     }
+  }
+
+  @Test
+  void everySuggestedCommandRuns(@TempDir Path files) throws Exception {
+    Set<String> commands = SuggestedCommands.read().whole();
+    assertThat(commands).hasSizeGreaterThan(40).containsAll(SuggestionStage.IN_ORDER);
+    SoftAssertions all = new SoftAssertions();
+
+    try (SuggestionStage stage = new SuggestionStage(files)) {
+      for (String command : SuggestionStage.sorted(commands)) {
+        CommandRun run = stage.run(command);
+        String answer = SuggestionStage.OTHER_ANSWERS.get(command);
+        if (answer == null) {
+          all.assertThat(run.exitCode()).as("%s: %s%s", command, run.out(), run.err()).isZero();
+        } else {
+          all.assertThat(run.out() + run.err()).as(command).contains(answer);
+        }
+      }
+    }
+
+    all.assertAll();
+  }
+
+  /** The pages fill in the arguments of these commands, which their own tests check. */
+  @Test
+  void everyComposedCommandHasItsOptions() throws Exception {
+    Set<String> commands = SuggestedCommands.read().composed();
+
+    assertThat(commands)
+        .hasSizeGreaterThan(15)
+        .allSatisfy(command -> {
+          String name = command.replaceFirst(" --.*", "");
+          String help = CommandRun.of(List.of((name + " --help").split(" "))).out();
+          assertThat(help).as(command).contains("sorcha-peer " + name);
+          assertThat(SuggestedCommands.options(help))
+              .containsAll(SuggestedCommands.options(command));
+        });
   }
 
   private static byte[] bytes(String text) {

@@ -2,7 +2,11 @@ package dev.sorcha.peer.test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,6 +81,18 @@ final class TestNetworkIT {
       }
     } while (Collections.min(starts).compareTo(Duration.ofSeconds(1)) >= 0 && starts.size() < 10);
     assertThat(Collections.min(starts)).as("of %s", starts).isLessThan(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void portOfAStoppedNodeStaysClaimedUntilItsNetworkIsClosed() throws Exception {
+    int port;
+    try (TestNetwork other = TestNetwork.of(1).withApi().start()) {
+      port = other.node(0).api().orElseThrow().getPort();
+      other.kill(0);
+      assertThatThrownBy(() -> new DatagramSocket(port, InetAddress.getLoopbackAddress()).close())
+          .isInstanceOf(BindException.class);
+    }
+    new DatagramSocket(port, InetAddress.getLoopbackAddress()).close();
   }
 
   @Test

@@ -55,7 +55,7 @@ final class TraceIT {
                 " +\\w{10} +\\d+\\.\\d ms +\\d+\\.\\d ms +received \\(± \\d+\\.\\d ms\\)"
                     + " via alder"))
         .hasSize(3);
-    assertThat(own.getLast()).isEqualTo("not shared by " + elm.id().substring(0, 10));
+    assertThat(own.getLast()).isEqualTo("no time of arrival from " + elm.id().substring(0, 10));
 
     network.kill(4);
     network.await(() -> alder.status().reachable() == 3);

@@ -18,7 +18,9 @@ import dev.sorcha.peer.api.service.subscribers.StoredSubscribers;
 import dev.sorcha.peer.api.service.subscribers.SubscriberControl;
 import dev.sorcha.peer.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.api.service.subscribers.Verdicts;
+import dev.sorcha.peer.api.service.validation.Validators;
 import dev.sorcha.peer.api.service.values.ValueTables;
+import dev.sorcha.peer.api.service.whereabouts.Locator;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.topics.Topics;
 import dev.sorcha.peer.values.Values;
@@ -45,6 +47,8 @@ public record Services(
     SubscriberControl subscriberControl,
     Optional<Values> values,
     ValueTables tables,
+    Validators validators,
+    Locator locator,
     Admin admin,
     NodeMonitor monitor) {
 
@@ -70,7 +74,7 @@ public record Services(
         stored,
         new Subscriptions(backend, reader, stored, live),
         new Acknowledgements(backend, stored, live),
-        new Verdicts(backend, messages, rejections),
+        new Verdicts(backend, stored, rejections),
         new Publications(submitter, topics, monitor::latestTime),
         messages,
         new TopicWaits(backend, topics, monitor),
@@ -80,6 +84,8 @@ public record Services(
             backend, reader, messages, stored, live, rejections, monitor::recordAction),
         values,
         new ValueTables(values, backend, topics),
+        new Validators(control.validation(), monitor::recordAction),
+        new Locator(backend, messages, control.validation(), monitor),
         new Admin(backend, monitor, control),
         monitor);
   }

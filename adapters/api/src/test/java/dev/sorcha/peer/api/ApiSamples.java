@@ -63,7 +63,7 @@ public final class ApiSamples {
           4_000,
           90 << 20,
           new SubmissionStats(
-              5, 4, 4, Optional.of(Instant.ofEpochMilli(4_000)), 12, 0.0061, 0.0243));
+              5, 4, 4, 0, Optional.of(Instant.ofEpochMilli(4_000)), 12, 0.0061, 0.0243));
 
   private ApiSamples() {}
 
@@ -225,7 +225,10 @@ public final class ApiSamples {
                 HopState.HELD,
                 Optional.of(Instant.ofEpochMilli(2_000)),
                 Duration.ofNanos(350_400),
-                Optional.of(SELF))),
-        List.of(OTHER));
+                Optional.of(SELF),
+                "")),
+        List.of(OTHER),
+        List.of(),
+        true);
   }
 }

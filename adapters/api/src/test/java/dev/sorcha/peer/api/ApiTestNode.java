@@ -10,6 +10,7 @@ import dev.sorcha.peer.api.service.admin.NetworkAdmin;
 import dev.sorcha.peer.api.service.admin.NodeControl;
 import dev.sorcha.peer.api.service.publishing.Submitter;
 import dev.sorcha.peer.api.service.reading.TableMessages;
+import dev.sorcha.peer.api.service.validation.Validation;
 import dev.sorcha.peer.base.config.TopicSettings;
 import dev.sorcha.peer.base.facts.Reloaded;
 import dev.sorcha.peer.base.lifecycle.StopSignal;
@@ -297,7 +298,6 @@ public final class ApiTestNode implements AutoCloseable {
             List.of(),
             Optional.empty(),
             List.of(),
-            List.of(),
             StoredState.History.NONE,
             List.of()));
   }
@@ -319,6 +319,16 @@ public final class ApiTestNode implements AutoCloseable {
                   know(List.of(ApiSamples.answered(ApiSamples.linked())));
                   return new Report.Refreshing(1, 0);
                 }));
+  }
+
+  /** Lets each ping fail, after which this is the only absent peer. */
+  public void failPings(NodeStatus.Absent afterwards) {
+    core.answerSome(
+        Input.RefreshAsked.class,
+        _ -> {
+          miss(afterwards);
+          return Optional.of(new Report.Refreshing(1, 0));
+        });
   }
 
   /** Sets the absent peers. */
@@ -385,13 +395,19 @@ public final class ApiTestNode implements AutoCloseable {
   }
 
   private final class Control implements NodeControl {
+
+    @Override
+    public Optional<Validation> validation() {
+      return Optional.empty();
+    }
+
     @Override
     public Reloaded reload() {
       return Reloaded.refused(List.of("no file"));
     }
 
     @Override
-    public CompletableFuture<Optional<Finding>> dismiss(FindingCode code) {
+    public CompletableFuture<Optional<Finding>> dismiss(FindingCode code, Optional<String> cause) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
 

@@ -73,6 +73,9 @@ public record StoreConfig(
           RepairConfig.DEFAULT,
           false);
 
+  private static final long MAX_BYTES = 1L << 42;
+  private static final long MAX_ROWS = 1L << 32;
+
   public StoreConfig {
     Check.atLeast("maxBytes", maxBytes, 2);
     Check.atLeast("maxRows", maxRows, 1);
@@ -84,16 +87,25 @@ public record StoreConfig(
     Check.atLeast("reserveBytes", reserveBytes, 0);
     Check.atLeast("maxSegmentBytes", maxSegmentBytes, 1);
     Check.atLeast("recentBytes", recentBytes, 0);
-    if (maxBytes > 1L << 42) {
+    if (maxBytes > MAX_BYTES) {
       throw new IllegalArgumentException("maxBytes: " + maxBytes + " (expected: at most 4 TiB)");
     }
-    if (maxRows > 1L << 32) {
+    if (maxRows > MAX_ROWS) {
       throw new IllegalArgumentException("maxRows: " + maxRows + " (expected: at most 2^32)");
     }
     if (own.age().compareTo(peers.age()) < 0) {
       throw new IllegalArgumentException(
           "own.age: " + own.age() + " (expected: >= peers.age, " + peers.age() + ")");
     }
+  }
+
+  /** The same for a store that never prunes. */
+  public StoreConfig keepingAll() {
+    return with(it ->
+        it.maxBytes(MAX_BYTES)
+            .maxRows(MAX_ROWS)
+            .peers(RetentionLimits.ALL)
+            .own(RetentionLimits.ALL));
   }
 
   /**

@@ -5,7 +5,7 @@
  * <p>The folder {@code tx_queue.db.log} holds all transactions up to 1 MiB in the order of
  * delivery, and {@code tx_queue.db.large} holds the larger ones. The database {@code tx_queue.db}
  * holds the outbox, dead letters, subscribers and the marks of retention, and {@code peers.db}
- * holds the known peers. The reasons for this design are in docs/adr/0005.
+ * holds the known peers. The reasons for this design are in design/adr/0005.
  *
  * <p>A package uses only those in the rows below it:
  *

@@ -296,7 +296,15 @@ public final class Topics implements AutoCloseable {
    * Stops waiting for what the selected strands lack by now. Returns the messages that it frees.
    */
   public CompletableFuture<Long> release(MessageSelection selection, Optional<PeerId> origin) {
-    return indexer.request(run -> run.judge.release(selection, origin));
+    return release(selection, origin, Long.MAX_VALUE);
+  }
+
+  /**
+   * The same for the envelopes up to a sequence. It still counts all that wait in those strands.
+   */
+  public CompletableFuture<Long> release(
+      MessageSelection selection, Optional<PeerId> origin, long through) {
+    return indexer.request(run -> run.judge.release(selection, origin, through));
   }
 
   /** See {@link TopicIndex#copyOf}. */
@@ -419,7 +427,8 @@ public final class Topics implements AutoCloseable {
   /** Whether a transaction of the log begins like an envelope. It may read the disk. */
   public boolean isEnvelope(long sequence, TxId id) throws StoreException {
     // The indexer notes an envelope before its cursor passes it, so the order of these matters.
-    if (scanner.hasNothingUnread(sequence) && !check.hasSeenAny()) {
+    if (scanner.followsAllEnvelopes(sequence)
+        || (scanner.hasNothingUnread(sequence) && !check.hasSeenAny())) {
       return false;
     }
     Optional<Transaction> recent = context.store().findInMemory(id);

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.support.TestKeys;
 import dev.sorcha.peer.topics.context.Neighbourhood;
 import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
+import dev.sorcha.peer.topics.envelope.EnvelopeSigner;
+import dev.sorcha.peer.topics.envelope.KnownSignatures;
 import dev.sorcha.peer.topics.indexing.IndexLimits;
 import dev.sorcha.peer.topics.order.Origin;
 import java.nio.file.Path;
@@ -252,6 +255,24 @@ final class MessageOrderTest {
     node.arrive(NEW_KEY, node.header("stock", 2, 2, 1, 1));
     assertThat(node.delivered())
         .containsExactly("1:1", "2:1", "2:1", "9:1 late", "2:2 late", "2:2");
+  }
+
+  @Test
+  void waitingEnvelopeKeepsItsPlaceWhenTheRankOfItsKeyBecomesKnown() throws Exception {
+    var thirdKey = new EnvelopeSigner(TestKeys.pair("third key"), new KnownSignatures());
+    node.hubHasPassed = 0;
+    node.arrive("1:1");
+    // The certificate of the third key arrives before the statements about the second.
+    node.members.put(thirdKey.id(), new Origin(MILL.id(), "mill", Origin.Standing.MEMBER, true, 0));
+    node.arrive(thirdKey, node.header("stock", 3, 1, 2, 2));
+    admitNewKey();
+    node.members.put(thirdKey.id(), new Origin(MILL.id(), "mill", Origin.Standing.MEMBER, true, 2));
+
+    node.arrive(NEW_KEY, node.header("stock", 2, 1, 1, 1));
+    node.arrive(NEW_KEY, node.header("stock", 2, 2, 1, 1));
+    node.arrive(thirdKey, node.header("stock", 3, 2, 2, 2));
+
+    assertThat(node.delivered()).containsExactly("1:1", "2:1", "2:2", "3:1", "3:2");
   }
 
   private void grant(String topics) {

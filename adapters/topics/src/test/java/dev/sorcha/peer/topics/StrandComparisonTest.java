@@ -363,7 +363,7 @@ final class StrandComparisonTest {
         perform(
             leaf,
             (Comparison.AskEnds)
-                perform(hub, new Comparison.Summarise(Optional.empty(), afterTopic, false)));
+                perform(hub, new Comparison.Summarise(Optional.empty(), afterTopic)));
   }
 
   /** Compares the first page, and transfers nothing. */

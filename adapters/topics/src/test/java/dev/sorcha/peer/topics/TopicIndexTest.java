@@ -102,6 +102,21 @@ final class TopicIndexTest {
   }
 
   @Test
+  void newEnvelopesAreIndexedBeforeOldOnesArePruned() throws Exception {
+    node.arrive("1:1 1:2");
+    node.pruneLogThrough(1);
+    for (int number = 3; number <= 600; number++) {
+      node.store("stock", "1:" + number);
+    }
+
+    node.tickUntil(() -> node.index().last() > 2);
+    assertThat(node.index().read(STOCK, 0).prunedThrough()).isZero();
+
+    node.work();
+    assertThat(node.delivered()).hasSize(600).startsWith("pruned", "1:2").endsWith("1:600");
+  }
+
+  @Test
   void backlogFollowsArrivalsPruningAndTheCursorInManyTopics() throws Exception {
     MessageSelection orders = MessageSelection.parse("order.*");
     node.arrive("1:1");

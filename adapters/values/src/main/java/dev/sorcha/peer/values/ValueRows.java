@@ -346,6 +346,35 @@ final class ValueRows {
           key.toByteArray());
     }
 
+    /**
+     * Returns up to so many rows from a key on. The one that exceeds a scan's bytes is the last.
+     */
+    KeyRange.Rows range(KeyRange range) throws SQLException {
+      return Sql.withStatement(
+          on,
+          "SELECT key, value, checksum FROM entries WHERE table_number = ? AND key >= ? ORDER BY"
+              + " key",
+          query -> {
+            query.setLong(1, number);
+            query.setBytes(2, range.first().toByteArray());
+            TableJson.Writer json = new TableJson.Writer();
+            try (ResultSet rows = query.executeQuery()) {
+              for (int count = 0, bytes = 0; rows.next(); count++) {
+                Entry entry = entryOf(rows);
+                if (!entry.key().startsWith(range.prefix())) {
+                  break;
+                }
+                if (count == range.limit() || bytes >= PAGE_BYTES) {
+                  return new KeyRange.Rows(json.end(), Optional.of(entry.key().toStringUtf8()));
+                }
+                json.add(entry);
+                bytes += TableJson.sizeOf(entry);
+              }
+            }
+            return new KeyRange.Rows(json.end(), Optional.empty());
+          });
+    }
+
     /** Returns the next row. Meanwhile only the last one and those before it may be changed. */
     Optional<Entry> next() throws SQLException {
       if (page.isEmpty()) {

@@ -84,6 +84,7 @@ public final class Values implements AutoCloseable {
   private final TopicFilter patterns;
   private final Turns turns = new Turns();
   private final ValueStatus status = new ValueStatus();
+  private final TableVersions versions = new TableVersions(this);
   private final ValueFile file;
   private final ValueWriter writer;
   private final ValueWorker worker;
@@ -169,6 +170,18 @@ public final class Values implements AutoCloseable {
             });
   }
 
+  /** Returns a table with a page of its values. */
+  public Optional<KeyRange.Page> read(TableId id, KeyRange range) throws StoreException {
+    return file.read(shown -> {
+      Optional<Table> table = shown.stateOfRows(id, stored(id)).filter(this::isVisible);
+      if (table.isEmpty()) {
+        return Optional.empty();
+      }
+      KeyRange.Rows page = file.query(rows -> rows.entries(id).range(range));
+      return Optional.of(new KeyRange.Page(new Content(table.get(), page.json()), page.next()));
+    });
+  }
+
   private Optional<Content> content(TableId id, Function<Table, ValueFile.Query<ByteString>> json)
       throws StoreException {
     return file.read(shown -> {
@@ -228,6 +241,17 @@ public final class Values implements AutoCloseable {
       }
       return page;
     });
+  }
+
+  List<Table> ownTables() throws StoreException {
+    return file.read(_ -> file.query(rows -> rows.tablesOf(ownId()))).stream()
+        .filter(this::isVisible)
+        .toList();
+  }
+
+  /** Returns the versions of some tables. It waits for the disk only briefly. */
+  public TableVersions.Listed versions() {
+    return versions.current();
   }
 
   /** The origin of this node's own tables. */

@@ -216,7 +216,9 @@ public final class Cli {
         yield unreachable.exitCode();
       }
       case ApiProblem problem -> {
-        console.say("the node refused: " + hints.in(String.valueOf(problem.getMessage())));
+        console.say(
+            (problem.isFromProxy() ? "" : "the node refused: ")
+                + hints.in(String.valueOf(problem.getMessage())));
         if (!problem.remedy().isEmpty()) {
           console.err().println("  " + hints.in(problem.remedy()));
         }

@@ -10,6 +10,7 @@ import dev.sorcha.peer.app.cli.credentials.TokenCommand;
 import dev.sorcha.peer.app.cli.exchange.BundleCommand;
 import dev.sorcha.peer.app.cli.exchange.ExportCommand;
 import dev.sorcha.peer.app.cli.exchange.ImportCommand;
+import dev.sorcha.peer.app.cli.exchange.RescueCommand;
 import dev.sorcha.peer.app.cli.exchange.SketchCommand;
 import dev.sorcha.peer.app.cli.monitor.DashboardCommand;
 import dev.sorcha.peer.app.cli.monitor.DismissCommand;
@@ -37,6 +38,7 @@ import dev.sorcha.peer.app.cli.topics.PublishCommand;
 import dev.sorcha.peer.app.cli.topics.SubscribeCommand;
 import dev.sorcha.peer.app.cli.topics.TopicsCommand;
 import dev.sorcha.peer.app.cli.transactions.HashCommand;
+import dev.sorcha.peer.app.cli.transactions.InvalidCommand;
 import dev.sorcha.peer.app.cli.transactions.SubmitCommand;
 import dev.sorcha.peer.app.cli.transactions.TraceCommand;
 import dev.sorcha.peer.app.cli.transactions.TxCommand;
@@ -94,6 +96,7 @@ final class CommandCatalog {
               List.of(
                   new Entry("watch", WatchCommand.class),
                   new Entry("dead", DeadCommand.class),
+                  new Entry("invalid", InvalidCommand.class),
                   new Entry("tx", TxCommand.class),
                   new Entry("trace", TraceCommand.class),
                   new Entry("hash", HashCommand.class))),
@@ -123,7 +126,8 @@ final class CommandCatalog {
                   new Entry("drain", DrainCommand.class),
                   new Entry("backup", BackupCommand.class),
                   new Entry("restore", RestoreCommand.class),
-                  new Entry("check", CheckCommand.class))),
+                  new Entry("check", CheckCommand.class),
+                  new Entry("rescue", RescueCommand.class))),
           new Group(
               "Exchange transactions by files",
               List.of(

@@ -6,9 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints the manual page, which the packages install. */
+/** Prints the manual page, which the packages install, or the manual's page of commands. */
 @Command(
     name = "manual",
     description = "Print the help of all commands as a manual page.",
@@ -18,9 +19,13 @@ final class ManualCommand extends Subcommand {
 
   @Spec private @Nullable CommandSpec spec;
 
+  @Option(names = "--markdown", description = "Print Markdown instead.")
+  private boolean markdown;
+
   @Override
   protected int run() {
-    console().out().print(ManualPage.of(Objects.requireNonNull(spec).root()));
+    CommandSpec program = Objects.requireNonNull(spec).root();
+    console().out().print(markdown ? CommandReference.of(program) : ManualPage.of(program));
     return ExitCode.OK;
   }
 }

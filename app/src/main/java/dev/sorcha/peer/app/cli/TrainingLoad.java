@@ -119,7 +119,7 @@ final class TrainingLoad implements AutoCloseable {
     return () -> {
       long accepted = 0;
       for (int round = 0; round == 0 || isRunning(); round++) {
-        int burst = round % 4 == 3 ? 16 : 1;
+        int burst = BATCH_SIZES.get(round % BATCH_SIZES.size());
         Wait wait = round % 2 == 0 ? Wait.copies(2) : Wait.none();
         CompletableFuture.allOf(
                 Stream.generate(() -> http.submit(body(), wait).toCompletableFuture())

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.app.input;
 
-import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +24,7 @@ public final class TransactionLines {
   /** Longest line, because each line is in memory as a whole. */
   public static final int MAX_BYTES = 10 << 20;
 
-  private Buffer in;
+  private LineBuffer in;
   private final String name;
   private final long firstLine;
   private long number;
@@ -45,31 +44,9 @@ public final class TransactionLines {
    * @param firstLine the number of the first line to read, counted from 1 and with blank lines
    */
   public TransactionLines(InputStream in, String name, long firstLine) {
-    this.in = new Buffer(in, '\n');
+    this.in = new LineBuffer(in, '\n');
     this.firstLine = firstLine;
     this.name = name;
-  }
-
-  private static final class Buffer extends BufferedInputStream {
-    private final char separator;
-
-    Buffer(InputStream in, char separator) {
-      super(in, 65_536);
-      this.separator = separator;
-    }
-
-    boolean hasTransaction() {
-      int start = pos;
-      for (int at = pos; at < count; at++) {
-        if (buf[at] == separator) {
-          if (!isBlank(buf, start, at)) {
-            return true;
-          }
-          start = at + 1;
-        }
-      }
-      return false;
-    }
   }
 
   /** The text does not consist of transactions. The message has the remedy. */
@@ -119,7 +96,7 @@ public final class TransactionLines {
         continue;
       }
       carriageReturns |= bytes.length > 0 && bytes[bytes.length - 1] == '\r';
-      if (!isBlank(bytes, 0, bytes.length)) {
+      if (!isBlank(bytes)) {
         innerCarriageReturns |= hasInnerCarriageReturn(bytes);
         return line;
       }
@@ -147,16 +124,20 @@ public final class TransactionLines {
 
   /** Whether {@link #next} has a transaction without waiting for further input. */
   public boolean isNextBuffered() {
-    return in.hasTransaction();
+    return in.hasLineWith(it -> !isBlank(it));
   }
 
-  private static boolean isBlank(byte[] bytes, int from, int to) {
-    for (int at = from; at < to; at++) {
-      if (bytes[at] != ' ' && bytes[at] != '\t' && bytes[at] != '\r') {
+  private static boolean isBlank(byte[] line) {
+    for (byte one : line) {
+      if (!isBlank(one)) {
         return false;
       }
     }
     return true;
+  }
+
+  private static boolean isBlank(int one) {
+    return one == ' ' || one == '\t' || one == '\r';
   }
 
   /** Returns the number of skipped blank lines. */
@@ -189,9 +170,10 @@ public final class TransactionLines {
       return Optional.empty();
     }
     ByteArrayOutputStream line = new ByteArrayOutputStream(256);
-    for (; b >= 0 && b != in.separator; b = in.read()) {
+    for (; b >= 0 && b != in.separator(); b = in.read()) {
       if (line.size() < MAX_BYTES) {
         line.write(b);
+        in.moveTo(line, MAX_BYTES);
       } else if (number + 1 >= firstLine || number == 0) {
         // A cut first line is never skipped, because it may consist of lines with carriage returns.
         throw new Refused(
@@ -203,10 +185,10 @@ public final class TransactionLines {
       }
     }
     byte[] bytes = line.toByteArray();
-    if (number == 0 && in.separator == '\n') {
+    if (number == 0 && in.separator() == '\n') {
       lookAtMark(bytes);
       if (b < 0 && hasInnerCarriageReturn(bytes)) {
-        in = new Buffer(new ByteArrayInputStream(bytes), '\r');
+        in = new LineBuffer(new ByteArrayInputStream(bytes), '\r');
         return line();
       }
     }

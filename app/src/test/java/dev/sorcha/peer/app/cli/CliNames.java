@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import picocli.CommandLine;
@@ -15,6 +16,9 @@ import picocli.CommandLine.Model.CommandSpec;
 /** The program's commands, for tests in other packages. */
 public final class CliNames {
 
+  /** Where the site and the packages have {@link #referencePage}. */
+  public static final String REFERENCE_PAGE = "docs/reference/commands.md";
+
   private CliNames() {}
 
   /** Returns each command and subcommand under the words that call it, such as "peers ban". */
@@ -22,19 +26,12 @@ public final class CliNames {
     PrintStream nowhere =
         new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     Console console = new Console(InputStream.nullInputStream(), nowhere, nowhere, Map.of(), false);
-    SortedMap<String, CommandSpec> found = new TreeMap<>();
-    addSubcommands("", Cli.commandLine(console), found);
-    return found;
+    return CommandReference.commandsOf(Cli.commandLine(console).getCommandSpec());
   }
 
-  private static void addSubcommands(
-      String prefix, CommandLine parent, Map<String, CommandSpec> found) {
-    parent
-        .getSubcommands()
-        .forEach((name, command) -> {
-          found.put(prefix + name, command.getCommandSpec());
-          addSubcommands(prefix + name + " ", command, found);
-        });
+  /** Returns the manual's page of commands, which only the site and the packages have as a file. */
+  public static String referencePage() {
+    return CommandReference.of(Objects.requireNonNull(commands().get("manual")).root());
   }
 
   /** Returns the simulator's commands in the same way. The program passes their arguments on. */
@@ -46,7 +43,8 @@ public final class CliNames {
     CommandLine simulate = (CommandLine) parser.invoke(null);
     SortedMap<String, CommandSpec> found = new TreeMap<>();
     found.put("simulate", simulate.getCommandSpec());
-    addSubcommands("simulate ", simulate, found);
+    CommandReference.commandsOf(simulate.getCommandSpec())
+        .forEach((name, command) -> found.put("simulate " + name, command));
     return found;
   }
 }

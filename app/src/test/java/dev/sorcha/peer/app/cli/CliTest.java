@@ -126,7 +126,7 @@ final class CliTest {
           status --data-dir=~/no-such-folder | only a shell replaces ~
           events --kind errors | ERROR
           events --severity warn | WARNING
-          dismiss disk.low | disk.low (expected: history.lost or delivery.gap or delivery.uncertain)
+          dismiss disk.low | disk.low (expected: history.lost or history.incomplete or delivery.gap or delivery.uncertain)
           log-level debug --for 2d | --for: 2 d (expected: at most 1 d)
           run --prot 1 | --prot
           run --port many | --port

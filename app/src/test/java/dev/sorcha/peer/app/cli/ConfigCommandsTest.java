@@ -92,6 +92,19 @@ final class ConfigCommandsTest {
   }
 
   @Test
+  void checkRefusesADamagedSecurityFile() throws IOException {
+    Path cut = Files.writeString(folder.resolve("ca.pem"), "-----BEGIN CERTIFICATE-----\nMIIB");
+    Files.writeString(
+        Path.of(file),
+        "data-dir: " + folder.resolve("data") + "\nsecurity: {trusted-cas: " + cut + "}");
+
+    CommandRun refused = run("config", "check", "--config", file);
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.CONFIG);
+    assertThat(refused.out()).contains("error    " + cut, "invalid, 1 error");
+  }
+
+  @Test
   void checkReportsErrorsAsJson() throws IOException {
     Files.writeString(Path.of(file), "listen-prot: 1\n");
 

@@ -4,16 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.sorcha.peer.base.config.SecuritySettings;
+import dev.sorcha.peer.app.cli.terminal.ExitCode;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.node.PeerNode;
 import dev.sorcha.peer.store.disk.DiskFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,7 +84,7 @@ final class DatabaseLocationIT {
     awaitFinding("new", "storage.elsewhere", "storage.unused", OUTSIDE);
     assertThat(succeeds("new", "backup", file("tuesday.tar")).err()).contains(OUTSIDE);
 
-    rescue("");
+    rescue();
 
     assertThat(restored.find(after.id())).contains(after);
     assertThat(outbox("new")).containsExactly(before.id().hex(), after.id().hex());
@@ -119,41 +118,74 @@ final class DatabaseLocationIT {
     succeeds("new", "restore", file("monday.tar"));
     PeerNode restored = start("new", OUTSIDE);
 
-    rescue("acme");
+    rescue();
     restored.close();
     start("new", OUTSIDE);
 
     assertThat(outbox("new")).hasSize(1).isEqualTo(waiting);
   }
 
-  /** Follows the runbook's section "Unused database" for the node "new". */
-  private void rescue(String network) throws Exception {
-    PeerNode rescuer =
+  @Test
+  void rescueLeavesADatabaseInPlaceUntilTheNodeHasAllOfIt() throws Exception {
+    PeerNode old = start("old", OUTSIDE);
+    succeeds("old", "backup", file("monday.tar"));
+    Transaction large = submit(old, "x".repeat(2 << 20));
+    Transaction small = submit(old, "small");
+    old.close();
+    succeeds("new", "restore", file("monday.tar"));
+    PeerNode limited =
         nodes.start(
-            "rescue",
+            "new",
             changes -> {
               changes.queueFile = root.resolve(OUTSIDE);
-              changes.security =
-                  new SecuritySettings(
-                      network,
-                      Optional.empty(),
-                      Optional.empty(),
-                      Optional.empty(),
-                      "",
-                      Optional.empty(),
-                      Optional.empty(),
-                      "");
+              changes.gossip = changes.gossip.withMaxTransactionBytes(1 << 20);
             });
-    succeeds("rescue", "export", file("rescued"));
-    succeeds("new", "import", "--offer-old", file("rescued"));
-    List<String> hashes = new ArrayList<>(outbox("rescue"));
-    hashes.addAll(succeeds("rescue", "dead", "--quiet").lines());
-    for (String hash : hashes) {
-      Files.write(root.resolve("transaction"), succeeds("rescue", "get", hash).outBytes());
-      succeeds("new", "submit", file("transaction"));
+
+    for (String other : List.of("new/tx_queue.db", "data/mistyped.db")) {
+      assertThat(nodes.run("new", "rescue", file(other)).err()).contains("no unused database");
     }
-    rescuer.close();
-    DiskFiles.deleteTree(root.resolve("data"));
+    CommandRun partly = nodes.run("new", "rescue", file(OUTSIDE));
+
+    assertThat(root.resolve("data/mistyped.db")).doesNotExist();
+    assertThat(partly.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(partly.err()).contains("only partly rescued", "MaxTransactionSize");
+    assertThat(partly.out()).contains("1 transaction, 1 of them new, 1 submitted again");
+    assertThat(outbox("new")).containsExactly(small.id().hex());
+
+    limited.close();
+    PeerNode raised = start("new", OUTSIDE);
+    rescue();
+
+    assertThat(raised.find(large.id())).contains(large);
+    assertThat(outbox("new")).containsExactlyInAnyOrder(small.id().hex(), large.id().hex());
+  }
+
+  @Test
+  void rescueSaysThatADamagedDatabaseHasForgottenItsOutbox() throws Exception {
+    PeerNode old = start("old", OUTSIDE);
+    succeeds("old", "backup", file("monday.tar"));
+    Transaction order = submit(old, "order");
+    old.close();
+    succeeds("new", "restore", file("monday.tar"));
+    Files.write(root.resolve(OUTSIDE), new byte[8_192], StandardOpenOption.WRITE);
+    start("new", OUTSIDE);
+
+    CommandRun rescued = succeeds("new", "rescue", file(OUTSIDE));
+
+    assertThat(rescued.err()).contains("discarded dead letters");
+    assertThat(outbox("new")).containsExactly(order.id().hex());
+  }
+
+  /** Runs the command that the finding of the node "new" suggests. */
+  private void rescue() throws Exception {
+    String database = root.toRealPath().resolve(OUTSIDE).toString();
+    awaitFinding("new", "sorcha-peer rescue " + database);
+
+    succeeds("new", "rescue", database);
+
+    assertThat(DiskFiles.list(root.resolve("data"), ".*"))
+        .singleElement()
+        .satisfies(folder -> assertThat(folder.resolve("tx_queue.db")).isRegularFile());
   }
 
   private List<String> outbox(String node) {

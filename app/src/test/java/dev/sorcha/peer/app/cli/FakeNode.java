@@ -180,7 +180,7 @@ public final class FakeNode implements AutoCloseable {
         submit(exchange);
       } else if (path.equals("/api/v1/transactions/stream")) {
         stream(exchange);
-      } else if (path.startsWith("/api/v1/transactions/") && !path.endsWith("/status")) {
+      } else if (path.matches("/api/v1/transactions/[^/]+")) {
         body(exchange, TxId.parse(path.substring("/api/v1/transactions/".length())));
       } else if (path.equals("/api/v1/status")) {
         json(exchange, 200, status());

@@ -39,7 +39,9 @@ final class FirstStartTest {
         List.of("--port=0", "--api-port=0", "--api-grpc-port=0", "--telemetry-port=0"));
     arguments.addAll(List.of(options));
     CommandRun run = CommandRun.with("", environment, arguments.toArray(String[]::new));
-    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(run.exitCode())
+        .as(run.err())
+        .isEqualTo(run.out().contains(REFUSAL) ? ExitCode.CONFIG : ExitCode.OK);
     return run.out();
   }
 

@@ -265,6 +265,9 @@ final class JoinIT {
         nodes.run("lab", "submit", Files.writeString(root.resolve("order"), "order").toString());
     assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED);
     assertThat(refused.err()).contains("removed from its network");
+    assertThat(nodes.run("lab", "members").out())
+        .contains("This node was removed from the network")
+        .doesNotContain("first");
   }
 
   @Test

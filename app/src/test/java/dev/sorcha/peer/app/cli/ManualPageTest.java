@@ -45,4 +45,13 @@ final class ManualPageTest {
         .filteredOn(line -> line.startsWith(".") || line.startsWith("'"))
         .allMatch(line -> line.matches("\\.(TH|SH|SS|TP|PP|nf|fi|nh|ad)( .*)?"));
   }
+
+  @Test
+  void markdownHasASectionForEveryCommand() {
+    String markdown = CommandRun.of("manual", "--markdown").out();
+
+    assertThat(markdown).startsWith("# Commands\n").isEqualTo(CliNames.referencePage());
+    assertThat(markdown)
+        .contains(CliNames.commands().keySet().stream().map(it -> "## " + it + "\n").toList());
+  }
 }

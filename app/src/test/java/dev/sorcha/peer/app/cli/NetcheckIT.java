@@ -54,7 +54,9 @@ final class NetcheckIT {
     CommandRun inbound = nodes.run("branch", "netcheck", "--inbound", "--timeout", "1");
 
     assertThat(alone.exitCode()).isEqualTo(1);
-    assertThat(alone.out()).contains("has opened no stream").containsPattern("FIX +give it a hub");
+    assertThat(alone.out())
+        .contains("has opened no stream")
+        .containsPattern("FIX +check that it has a hub");
     assertThat(outbound.exitCode()).isZero();
     assertThat(outbound.out()).contains("has opened a stream").doesNotContain("FIX");
     assertThat(plain.exitCode()).as(plain.out()).isZero();

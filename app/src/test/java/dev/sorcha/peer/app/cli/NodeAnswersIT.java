@@ -125,8 +125,9 @@ final class NodeAnswersIT {
   @Test
   void traceWithHopsIsOneJsonDocument() {
     String path = "/api/v1/transactions/" + HASH;
-    node.answer(path + "/trace", "{\"schema\":\"trace/v1\",\"held\":true}");
-    node.answer(path + "/hops", "{\"schema\":\"hops/v1\",\"hops\":[]}");
+    node.answer(
+        path + "/trace",
+        "{\"schema\":\"trace/v1\",\"held\":true,\"hops\":{\"schema\":\"hops/v1\",\"hops\":[]}}");
 
     assertThat(run("trace", HASH, "--output", "json").lines())
         .containsExactly(
@@ -155,7 +156,7 @@ final class NodeAnswersIT {
           """
           top --count 1 | see 'sorcha-peer dead OPTIONS'
           submit --wait all --timeout 1ms FILE | 'sorcha-peer tx HASH OPTIONS' shows their progress
-          peers | 'sorcha-peer run --bootstrap HOST:PORT OPTIONS'
+          peers | 'sorcha-peer health OPTIONS' says why
           """)
   void recommendedCommandNamesTheNode(String command, String advice) throws IOException {
     String file = Files.write(folder.resolve("file"), new byte[] {1}).toString();

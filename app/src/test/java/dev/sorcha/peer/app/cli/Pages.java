@@ -25,8 +25,10 @@ final class Pages {
           "docs/develop",
           "docs/operate",
           "docs/reference",
-          "docs/internals",
-          "docs/adr",
+          "design",
+          "design/adr",
+          "examples/retail",
+          "examples/vessel",
           "sim");
 
   private Pages() {}
@@ -43,7 +45,13 @@ final class Pages {
             .forEach(pages::add);
       }
     }
+    pages.add(CliNames.REFERENCE_PAGE);
     return pages;
+  }
+
+  /** The text of any page that {@link #all} lists. */
+  static String read(String page) throws IOException {
+    return page.equals(CliNames.REFERENCE_PAGE) ? CliNames.referencePage() : Checkout.read(page);
   }
 
   /** The text below a heading, up to the next one of any rank. */

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +79,61 @@ final class ReconnectingCommandsIT {
     assertThat(run("", "watch --subscriber app --after 0 --count 2").err())
         .contains("'app' was moved");
     assertThat(queries).containsExactly("rewoundAt=0", "rewoundAt=77");
+  }
+
+  @Test
+  void deliveriesThatArriveTogetherShareAnAcknowledgement() {
+    script(STREAM, answer(rows(1, 100, "")));
+    List<Long> acknowledged = acknowledgements(answer("{}"));
+
+    assertThat(run("", "watch --subscriber app --count 99").lines()).hasSize(99);
+    assertThat(acknowledged).hasSizeLessThan(99).endsWith(99L);
+  }
+
+  @Test
+  void retriesAndRewoundDeliveriesAreAcknowledgedSeparately() {
+    String retry = ",\"retry\":true";
+    script(
+        STREAM,
+        answer(
+            rows(5, 6, ",\"rewoundAt\":77") + rows(7, 8, "") + rows(1, 2, retry) + rows(9, 9, "")));
+    List<Long> acknowledged = acknowledgements(answer("{}"));
+
+    assertThat(run("", "watch --subscriber app --count 7").lines()).hasSize(7);
+    assertThat(acknowledged).containsSubsequence(6L, 8L, 1L, 2L, 9L);
+  }
+
+  @Test
+  void lostAcknowledgementRepeatsNoLine() {
+    script(STREAM, answer(rows(1, 5, "")));
+    List<Long> acknowledged = acknowledgements(HANG_UP, answer("{}"));
+
+    assertThat(run("", "watch --subscriber app --count 5").lines())
+        .hasSize(5)
+        .doesNotHaveDuplicates();
+    assertThat(acknowledged).hasSizeGreaterThan(1).endsWith(5L);
+  }
+
+  @Test
+  void commandThatFailsAcknowledgesWhatItHasWritten() {
+    script(STREAM, answer(rows(1, 3, "") + "event: transaction\ndata: {\n\n"));
+    List<Long> acknowledged = acknowledgements(answer("{}"));
+
+    assertThat(run("", "watch --subscriber app").exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(acknowledged).endsWith(3L);
+  }
+
+  @Test
+  void watchFetchesOnlyTheBodiesThatItsStreamLacks() {
+    List<String> queries =
+        script(
+            STREAM,
+            answer(rows(1, 1, ",\"text\":\"1\"") + rows(2, 2, ",\"text\":\"x\"") + rows(3, 3, "")));
+    script("/api/v1/transactions/" + hash("2"), answer("2"));
+    script("/api/v1/transactions/" + hash("3"), answer("3"));
+
+    assertThat(run("", "watch --raw --after 0 --count 3").out()).isEqualTo("123");
+    assertThat(queries).allMatch(it -> it.contains("bodies=true"));
   }
 
   @Test
@@ -159,6 +216,28 @@ final class ReconnectingCommandsIT {
 
         """
             .formatted(sequence, hash(body), rewoundAt));
+  }
+
+  /** Like {@link #script}, but the result collects the acknowledged sequences. */
+  private List<Long> acknowledgements(HttpHandler... steps) {
+    List<Long> sequences = new CopyOnWriteArrayList<>();
+    node.handle(
+        ACKNOWLEDGE,
+        exchange -> {
+          String request = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+          sequences.add(Long.parseLong(request.replaceAll("\\D", "")));
+          steps[Math.min(sequences.size(), steps.length) - 1].handle(exchange);
+        });
+    return sequences;
+  }
+
+  /** Returns the events of transactions whose bodies are their sequences. */
+  private static String rows(int first, int last, String members) {
+    return IntStream.rangeClosed(first, last)
+        .mapToObj(sequence ->
+            "event: transaction\ndata: {\"sequence\":%d,\"hash\":\"%s\",\"size\":1%s}\n\n"
+                .formatted(sequence, hash(Integer.toString(sequence)), members))
+        .collect(Collectors.joining());
   }
 
   private static HttpHandler answer(String text) {

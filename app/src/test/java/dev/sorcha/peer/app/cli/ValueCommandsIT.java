@@ -102,7 +102,7 @@ final class ValueCommandsIT {
     assertFailed(run("get prices milk"), ExitCode.NOT_FOUND, "no key 'milk'");
     assertThat(run("list prices").lines())
         .containsExactly("KEY     VALUE", "cold&ü  -5", "tea     2,50");
-    assertThat(run("list").lines().getLast()).matches("prices .* 2 .* complete +owner");
+    assertThat(run("list").lines().getLast()).matches("prices .* 2 .* complete +owner +\\d+");
     assertFailed(run("list orders"), ExitCode.REFUSED, "Topics.Values");
   }
 

@@ -33,6 +33,7 @@ import java.util.Map;
  * @param idHolds the reads for which the store keeps displaced IDs
  * @param unserved the bodies behind the cursors that this node asks for again
  * @param hubs on a leaf, the patterns for which its cursors hold
+ * @param historyRead how far a node that wants the full history has come with it
  */
 public record CatchUpState(
     Map<PeerId, Cursor> cursors,
@@ -49,7 +50,19 @@ public record CatchUpState(
     boolean hasCaughtUp,
     IdHolds idHolds,
     List<Unserved> unserved,
-    Map<PeerId, HubReading> hubs) {
+    Map<PeerId, HubReading> hubs,
+    HistoryRead historyRead) {
+
+  /** What the logs of others have shown about the full history. The names are saved. */
+  public enum HistoryRead {
+    NONE,
+    /** The node was restored, and has yet to read a log that it knew before. */
+    RESTORED,
+    /** The node has caught up with them, so it has everything unless it has passed over some. */
+    CAUGHT_UP,
+    /** It has read all of a log that has everything. */
+    WHOLE_LOG
+  }
 
   public CatchUpState {
     cursors = Collections.unmodifiableMap(new LinkedHashMap<>(cursors));
@@ -89,7 +102,8 @@ public record CatchUpState(
         false,
         IdHolds.NONE,
         List.of(),
-        Collections.emptyMap());
+        Collections.emptyMap(),
+        HistoryRead.NONE);
   }
 
   /**
@@ -193,6 +207,27 @@ public record CatchUpState(
     return readers.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
   }
 
+  /** Returns this state for a node that has returned to a backup, which may lack a lot. */
+  public CatchUpState afterRestore() {
+    return new CatchUpState(
+        cursors,
+        vouched,
+        copiedThrough,
+        readers,
+        leaves,
+        losses,
+        firstStartTime,
+        completeSince,
+        completeUntil,
+        untrackedUntil,
+        rolledBackAt,
+        hasCaughtUp,
+        idHolds,
+        unserved,
+        hubs,
+        historyRead == HistoryRead.NONE ? HistoryRead.NONE : HistoryRead.RESTORED);
+  }
+
   /** Returns this state for a log that lacks records which the cursors stand for. */
   public CatchUpState withoutCursors() {
     Map<PeerId, Cursor> passed = new LinkedHashMap<>();
@@ -234,6 +269,7 @@ public record CatchUpState(
         isCaughtUp,
         holds,
         List.of(),
-        Collections.emptyMap());
+        Collections.emptyMap(),
+        HistoryRead.NONE);
   }
 }

@@ -278,4 +278,7 @@ public sealed interface Change {
    * The store sends no reply.
    */
   record Pin(PeerAddress address, PeerId id) implements OfPeers {}
+
+  /** Deletes the row and the pins of a peer with an fsync, because an operator waits for that. */
+  record Forget(PeerId peer) implements OfPeers {}
 }

@@ -60,17 +60,8 @@ public final class Comparison {
   /** The leaf's reply to a question. */
   public sealed interface Answer extends Result {}
 
-  /**
-   * Summarises the hub's page after a topic as an {@link AskEnds}.
-   *
-   * @param needsLoss whether the result is {@link NothingLost} unless the hub was restored or
-   *     replaced
-   */
-  public record Summarise(Optional<PeerId> origin, String afterTopic, boolean needsLoss)
-      implements Task {}
-
-  /** The hub cannot have lost messages of its own. */
-  public record NothingLost() implements Result {}
+  /** Summarises the hub's page after a topic as an {@link AskEnds}. */
+  public record Summarise(Optional<PeerId> origin, String afterTopic) implements Task {}
 
   /** Asks for the {@link Ends} of the page after a topic, which is empty for the first page. */
   public record AskEnds(Optional<PeerId> origin, String afterTopic, long digest)
@@ -146,12 +137,17 @@ public final class Comparison {
     public Instant oldestAt(Instant now) {
       return (now.isBefore(sentAt) ? now : sentAt).minus(maxAge);
     }
+
+    /** How far a clock is behind the hub's, in milliseconds. */
+    public long lagOf(Instant now) {
+      return Math.max(0, Duration.between(now, sentAt).toMillis());
+    }
   }
 
   /**
    * Asks for an {@link Offer} after a position of the leaf's index, which is 0 at first.
    *
-   * @param limit empty if the hub has forgotten nothing
+   * @param limit a hub of version 0.5.0 that has forgotten nothing sends none
    */
   public record AskOffer(Optional<PeerId> origin, Lack lack, long after, Optional<AgeLimit> limit)
       implements Question {}

@@ -20,7 +20,7 @@ public record CopyStates(List<State> states, long maxTransactionBytes) {
     STORED,
     /** The member is fetching or saving the bytes, or is still catching up. */
     ARRIVING,
-    /** An application of the member has rejected the transaction. */
+    /** The member will not store the transaction. */
     REFUSED
   }
 

@@ -15,7 +15,12 @@ public enum DeclineReason {
   TOPIC_NOT_GRANTED(3, "the leaf may not publish in this topic"),
 
   /** The sender is a leaf, and the transaction is not an envelope that it has signed. */
-  NOT_OWN_ENVELOPE(4, "a leaf may send only its own messages");
+  NOT_OWN_ENVELOPE(4, "a leaf may send only its own messages"),
+  /** The peer's validator has rejected the transaction. Version 0.5.0 has taken the number 5. */
+  INVALID(6, "invalid");
+
+  /** The most characters of a validator's reason. */
+  public static final int MAX_DETAIL = 200;
 
   private final int number;
   private final String words;
@@ -33,6 +38,11 @@ public enum DeclineReason {
   /** Text for people, after "refused: ". */
   public String words() {
     return words;
+  }
+
+  /** The same with the peer's own text, if there is one. */
+  public String words(String detail) {
+    return detail.isEmpty() ? words : words + " (" + detail + ")";
   }
 
   /** The reason with this number. An unknown one is from a newer version. */

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
+import dev.sorcha.peer.core.model.PrintableText;
 import dev.sorcha.peer.core.model.PriorityTopics;
 import dev.sorcha.peer.core.model.StrandMark;
 import dev.sorcha.peer.core.model.Transaction;
@@ -183,10 +184,17 @@ public sealed interface Frame {
   /**
    * Refuses announced transactions, which need not be announced again. Sent only if the
    * announcement asked for custody: otherwise no answer is awaited.
+   *
+   * @param detail a validator's reason, which is made short and printable; otherwise empty
    */
-  record Declined(List<TxId> ids, DeclineReason reason) implements Frame {
+  record Declined(List<TxId> ids, DeclineReason reason, String detail) implements Frame {
     public Declined {
       ids = List.copyOf(ids);
+      detail = PrintableText.of(detail, DeclineReason.MAX_DETAIL);
+    }
+
+    public Declined(List<TxId> ids, DeclineReason reason) {
+      this(ids, reason, "");
     }
   }
 
@@ -465,10 +473,10 @@ public sealed interface Frame {
     }
   }
 
-  /** Finds out when a transaction reached other peers (see {@code core.trace}). */
+  /** Finds out which peers have a transaction (see {@code core.trace}). */
   sealed interface Trace extends Frame {
 
-    /** Asks when the receiver got a transaction. Answered by a {@link Told}. */
+    /** Asks whether the receiver has a transaction. Answered by a {@link Told}. */
     record Ask(TxId id) implements Trace {}
 
     /**
@@ -478,9 +486,19 @@ public sealed interface Frame {
      *     HopState#HELD}
      * @param now the sender's clock at the time of this answer
      * @param from the peer that sent the body; empty for the sender's own submission
+     * @param reason why the transaction is missing or invalid, or empty
      */
-    record Told(TxId id, HopState state, Instant at, Instant now, Optional<PeerId> from)
-        implements Trace {}
+    record Told(
+        TxId id, HopState state, Instant at, Instant now, Optional<PeerId> from, String reason)
+        implements Trace {
+      public Told {
+        reason = PrintableText.of(reason, DeclineReason.MAX_DETAIL);
+      }
+
+      public Told(TxId id, HopState state, Instant at, Instant now, Optional<PeerId> from) {
+        this(id, state, at, now, from, "");
+      }
+    }
   }
 
   /**

@@ -90,6 +90,7 @@ public sealed interface Input {
    * @param copyTimeout the longest wait for copies
    * @param waitsForRoom whether a backlog in the outbox delays the batch, for as long as peers are
    *     emptying it
+   * @param storedReplyTo is told when the wait for copies begins
    */
   record SubmittedBatch(
       List<Transaction> transactions,
@@ -98,6 +99,7 @@ public sealed interface Input {
       boolean strict,
       Duration copyTimeout,
       boolean waitsForRoom,
+      Optional<ReplyTo<Report.BatchStored>> storedReplyTo,
       ReplyTo<Report.Batch> replyTo)
       implements Question {
 
@@ -214,8 +216,13 @@ public sealed interface Input {
    */
   record AddressAsked(boolean fresh, ReplyTo<Report.Address> replyTo) implements Question {}
 
-  /** An operator asks which peers have a transaction. */
-  record TraceAsked(TxId id, ReplyTo<Report.Traced> replyTo) implements Question {}
+  /**
+   * An operator asks which peers have a transaction.
+   *
+   * @param topic its topic, without which no leaf is asked
+   */
+  record TraceAsked(TxId id, Optional<String> topic, ReplyTo<Report.Traced> replyTo)
+      implements Question {}
 
   /** An operator asks for the summaries of all nodes. */
   record SummariesAsked(ReplyTo<Report.Summaries> replyTo) implements Question {}
@@ -401,16 +408,31 @@ public sealed interface Input {
     }
   }
 
+  /** All known keys whose certificates a company's own authority has revoked at present. */
+  record Revoked(List<PeerId> peers) implements Input {
+    public Revoked {
+      peers = List.copyOf(peers);
+    }
+  }
+
   /** An adapter refused a peer, or a peer this node, because of a certificate or network. */
   record Excluded(PeerId peer, boolean byPeer, Exclusion why, String detail) implements Input {}
 
   /** Asks for a linked full member that has the same statements as this node. */
   record AgreementAsked(ReplyTo<Report.Agreement> replyTo) implements Question {}
 
-  /** This machine has signed or verified statements about its private network. */
-  record StatementsKnown(List<Statement> statements) implements Input {
+  /**
+   * This machine has signed or verified statements about its private network.
+   *
+   * @param areStored whether they were on its disk at the start, and so are no news
+   */
+  record StatementsKnown(List<Statement> statements, boolean areStored) implements Input {
     public StatementsKnown {
       statements = List.copyOf(statements);
+    }
+
+    public StatementsKnown(List<Statement> statements) {
+      this(statements, false);
     }
   }
 
@@ -419,6 +441,12 @@ public sealed interface Input {
 
   /** The store has stopped taking new transactions, or has written successfully again. */
   record StorageChanged(boolean canStore) implements Input {}
+
+  /** The validator has stopped working, so that nothing new is stored, or has called again. */
+  record ValidatorChanged(boolean isPresent) implements Input {}
+
+  /** An operator wants the transactions that the validator has rejected to be judged again. */
+  record InvalidRetried() implements Input {}
 
   /** The topic index has stopped following the log, or has caught up with it again. */
   record IndexingChanged(boolean canIndex) implements Input {}
@@ -480,10 +508,17 @@ public sealed interface Input {
   }
 
   /**
-   * A body from a peer was not saved, because this node has delivered it before. Only its displaced
-   * ID is on the disk, so it counts as known, but not as held.
+   * A body from a peer was not saved, because this node has delivered it before or its validator
+   * has rejected it. It counts as known, but not as held.
+   *
+   * @param rejection the validator's reason; empty for a duplicate, whose displaced ID is on disk
    */
-  record Dropped(TxId id, int sizeBytes) implements OfStore {}
+  record Dropped(TxId id, int sizeBytes, Optional<String> rejection) implements OfStore {
+    /** A duplicate. */
+    public Dropped(TxId id, int sizeBytes) {
+      this(id, sizeBytes, Optional.empty());
+    }
+  }
 
   /** An fsync has returned: all earlier commits survive a power cut. */
   record Flushed() implements OfStore {}
@@ -497,7 +532,8 @@ public sealed interface Input {
   /**
    * The store refused this change at a bound and stored nothing; a later attempt may succeed.
    *
-   * @param code QUEUE_FULL or DISK_LOW
+   * @param code QUEUE_FULL or DISK_LOW; on a validating node also VALIDATOR_ABSENT, and INVALID for
+   *     a submission
    */
   record SaveRefused(Change.OfBody change, Report.Refusal code, String detail) implements OfStore {}
 
@@ -543,18 +579,6 @@ public sealed interface Input {
    * @param left the number that still await their repair
    */
   record DamageChanged(long found, long repaired, long left) implements OfRepair {}
-
-  /**
-   * A verdict of a local subscriber is on disk.
-   *
-   * @param sizeBytes size of the body; 0 if it was pruned
-   * @param accepted the verdict
-   * @param reason the reason for a rejection, or empty
-   * @param rejected whether any subscriber rejects the transaction
-   */
-  record Judged(
-      TxId id, int sizeBytes, String subscriber, boolean accepted, String reason, boolean rejected)
-      implements OfStore {}
 
   /**
    * The store has looked up a body.

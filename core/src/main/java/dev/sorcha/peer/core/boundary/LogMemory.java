@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param forgottenThrough the position up to which the log has no IDs
  * @param capacity the number of IDs that the log always remembers
  * @param displaced the number of further IDs that the store keeps for {@link IdHolds}
+ * @param pruned what an archive has yet to get back; nothing on any other node
  */
 public record LogMemory(
     long end,
@@ -21,7 +22,18 @@ public record LogMemory(
     Optional<Horizon> horizon,
     long forgottenThrough,
     long capacity,
-    long displaced) {
+    long displaced,
+    Pruned pruned) {
+
+  /** What an archive had pruned before it became one. */
+  public enum Pruned {
+    /** Nothing, or it has all of it again. */
+    NOTHING,
+    /** It has the body of every ID that it remembers, but has forgotten some. */
+    IDS,
+    /** It lacks the body of an ID that it remembers. */
+    BODIES
+  }
 
   /**
    * The times of the oldest records that the node remembers.
@@ -35,6 +47,22 @@ public record LogMemory(
   public record Horizon(Instant stored, Instant firstSeen, Instant recent) {}
 
   public static final LogMemory EMPTY = new LogMemory(0, 0, Optional.empty());
+
+  /** The memory of a node that is no archive. */
+  public LogMemory(
+      long end,
+      long recentFrom,
+      Optional<Horizon> horizon,
+      long forgottenThrough,
+      long capacity,
+      long displaced) {
+    this(end, recentFrom, horizon, forgottenThrough, capacity, displaced, Pruned.NOTHING);
+  }
+
+  /** An archive wants back whatever it has forgotten, so it has no horizon. */
+  public static LogMemory ofArchive(long end, long capacity, Pruned pruned) {
+    return new LogMemory(end, 0, Optional.empty(), 0, capacity, 0, pruned);
+  }
 
   /** The memory of a log without a limit. */
   public LogMemory(long end, long recentFrom, Optional<Horizon> horizon) {
@@ -55,11 +83,11 @@ public record LogMemory(
     Optional<Horizon> shifted =
         horizon.map(it ->
             new Horizon(it.stored().minus(lag), it.firstSeen().minus(lag), it.recent().minus(lag)));
-    return new LogMemory(end, recentFrom, shifted, forgottenThrough, capacity, displaced);
+    return new LogMemory(end, recentFrom, shifted, forgottenThrough, capacity, displaced, pruned);
   }
 
   public LogMemory withDisplaced(long count) {
-    return new LogMemory(end, recentFrom, horizon, forgottenThrough, capacity, count);
+    return new LogMemory(end, recentFrom, horizon, forgottenThrough, capacity, count, pruned);
   }
 
   /** The number of IDs that the log may forget during a read. */

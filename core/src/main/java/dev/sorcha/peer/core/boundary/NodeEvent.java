@@ -163,7 +163,7 @@ public sealed interface NodeEvent {
   /** A dead letter returned to the outbox, by an operator or a repeated submission. */
   record DeadLetterRetried(TxId id) implements NodeEvent {}
 
-  /** An operator discarded a dead letter: it will not reach the network. */
+  /** An operator discarded a dead letter: the outbox no longer offers it. */
   record DeadLetterDiscarded(TxId id, String reason) implements NodeEvent {}
 
   /**
@@ -183,14 +183,6 @@ public sealed interface NodeEvent {
    * @param left the number that still await their repair
    */
   record StorageRepaired(long transactions, long left) implements NodeEvent {}
-
-  /**
-   * A local subscriber rejected a transaction.
-   *
-   * @param stopped whether this node stops announcing and serving it
-   */
-  record Rejected(TxId id, String subscriber, String reason, boolean stopped)
-      implements NodeEvent {}
 
   /**
    * The node is being drained.

@@ -392,7 +392,9 @@ public record NodeStatus(
      * An archive node sends what this node lacks, or its log is being compared for the first time.
      */
     FETCHING("fetching"),
-    /** This node had everything when it last reached the end of an archive node's log. */
+    /** This node lacks a part, or no log has shown that it lacks nothing. */
+    PARTIAL("partial"),
+    /** This node had every transaction of the network when it last caught up. */
     COMPLETE("complete");
 
     private final String word;
@@ -480,6 +482,10 @@ public record NodeStatus(
     GONE("gone"),
     /** The peer announced its shutdown. */
     LEFT("left"),
+    /** The peer's authority has revoked its certificate. */
+    REVOKED("revoked"),
+    /** This node has refused its last link, because its version is too old. */
+    REFUSED("refused"),
     /** The peer is known but not linked, like most peers in a large network. */
     UNLINKED("unlinked");
 
@@ -498,7 +504,7 @@ public record NodeStatus(
   /**
    * A peer that disappeared.
    *
-   * @param presence {@link Presence#GONE} or {@link Presence#LEFT}
+   * @param presence {@link Presence#GONE}, {@link Presence#LEFT} or {@link Presence#REVOKED}
    * @param since when it disappeared
    * @param tries failed attempts since then
    * @param nextTry when this node tries again; empty if the peer has no address

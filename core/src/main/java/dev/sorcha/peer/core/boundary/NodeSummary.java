@@ -15,6 +15,9 @@ import java.util.Optional;
  * @param stuckSubscribers the names of some subscribers that do not work off their backlog
  * @param lags what members without a link to the node have yet to read of its log
  * @param sizeLimit a size of transaction that the node and all its peers accept; 0 if unknown
+ * @param contents empty unless it is an archive that has counted its transactions
+ * @param revocations what it knows from the lists of a company's own authorities
+ * @param tables the tables of values that it keeps
  */
 public record NodeSummary(
     String name,
@@ -27,7 +30,10 @@ public record NodeSummary(
     List<String> stuckSubscribers,
     Figures figures,
     List<Lag> lags,
-    int sizeLimit) {
+    int sizeLimit,
+    Optional<ArchiveContents> contents,
+    Revocations revocations,
+    Tables tables) {
 
   public static final int MAX_FINDINGS = 3;
   public static final int MAX_SUBSCRIBERS = 5;
@@ -51,6 +57,121 @@ public record NodeSummary(
             .toList();
     sizeLimit = Math.max(0, sizeLimit);
     lags = lags.stream().limit(MAX_LAGS).toList();
+  }
+
+  /** The summary of a node without revocation lists that does not report its tables. */
+  public NodeSummary(
+      String name,
+      String version,
+      boolean readOnly,
+      boolean archive,
+      Instant certificateUntil,
+      String health,
+      List<Problem> findings,
+      List<String> stuckSubscribers,
+      Figures figures,
+      List<Lag> lags,
+      int sizeLimit,
+      Optional<ArchiveContents> contents) {
+    this(
+        name,
+        version,
+        readOnly,
+        archive,
+        certificateUntil,
+        health,
+        findings,
+        stuckSubscribers,
+        figures,
+        lags,
+        sizeLimit,
+        contents,
+        new Revocations(List.of(), List.of()),
+        Tables.UNKNOWN);
+  }
+
+  public NodeSummary with(Tables other) {
+    return new NodeSummary(
+        name,
+        version,
+        readOnly,
+        archive,
+        certificateUntil,
+        health,
+        findings,
+        stuckSubscribers,
+        figures,
+        lags,
+        sizeLimit,
+        contents,
+        revocations,
+        other);
+  }
+
+  /**
+   * Some of a node's tables of values.
+   *
+   * @param listsAll whether it keeps no others
+   */
+  public record Tables(List<TableVersion> listed, boolean listsAll) {
+
+    public static final int MAX = 16;
+    public static final Tables NONE = new Tables(List.of(), true);
+    public static final Tables UNKNOWN = new Tables(List.of(), false);
+
+    public Tables {
+      listsAll &= listed.size() <= MAX;
+      listed = listed.stream().limit(MAX).toList();
+    }
+  }
+
+  /**
+   * A node's copy of a table.
+   *
+   * @param table a hash of its topic and origin
+   */
+  public record TableVersion(long table, long version, boolean isComplete) {
+    public TableVersion {
+      version = Math.clamp(version, 0, Figures.MAX);
+    }
+  }
+
+  /**
+   * The revocation lists of a node, and their effect.
+   *
+   * @param lists the newest first
+   * @param peers the {@link SharedSummary#linkTo} of its former peers that are revoked
+   */
+  public record Revocations(List<RevocationList> lists, List<Integer> peers) {
+
+    public static final int MAX_LISTS = 8;
+    public static final int MAX_PEERS = 32;
+
+    public Revocations {
+      lists = lists.stream().limit(MAX_LISTS).toList();
+      peers = peers.stream().limit(MAX_PEERS).toList();
+    }
+  }
+
+  /** The name of a revocation list's issuer, and its date. */
+  public record RevocationList(String issuer, Instant issuedAt) {
+    public RevocationList {
+      issuer = PrintableText.of(issuer, MAX_NAME);
+    }
+  }
+
+  /**
+   * What an archive holds.
+   *
+   * @param isIdle whether it has stored nothing for a while, and is fetching nothing
+   * @param sameThrough the count through which it has matched every other archive that is online
+   */
+  public record ArchiveContents(Inventory inventory, boolean isIdle, long sameThrough) {
+    public ArchiveContents {
+      inventory =
+          new Inventory(Math.clamp(inventory.transactions(), 0, Figures.MAX), inventory.digest());
+      sameThrough = Math.clamp(sameThrough, 0, inventory.transactions());
+    }
   }
 
   /**

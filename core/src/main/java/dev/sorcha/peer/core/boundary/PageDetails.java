@@ -71,6 +71,13 @@ public record PageDetails(
    * @param start the position after which the pages begin
    * @param joinPosition the last position before the reader's first start
    * @param completeAge the pages from here on lack nothing that is younger than this
+   * @param hasFullHistory whether they are all the pages of a complete archive
    */
-  public record FirstContact(long start, long joinPosition, Duration completeAge) {}
+  public record FirstContact(
+      long start, long joinPosition, Duration completeAge, boolean hasFullHistory) {
+    /** The first page of a log that is no complete archive. */
+    public FirstContact(long start, long joinPosition, Duration completeAge) {
+      this(start, joinPosition, completeAge, false);
+    }
+  }
 }

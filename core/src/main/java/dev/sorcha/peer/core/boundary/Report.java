@@ -114,6 +114,17 @@ public sealed interface Report {
   record Refused(TxId id, Refusal code, String detail) implements OfSubmission {}
 
   /**
+   * A batch of submissions now only waits for copies.
+   *
+   * @param refusals the reasons for which some of them were refused
+   */
+  record BatchStored(List<Refusal> refusals) implements Report {
+    public BatchStored {
+      refusals = List.copyOf(refusals);
+    }
+  }
+
+  /**
    * The answer to a batch of submissions.
    *
    * @param outcomes one for each submission, in their order
@@ -227,6 +238,21 @@ public sealed interface Report {
           arriving);
     }
 
+    public TransactionStatus at(Stage other) {
+      return new TransactionStatus(
+          id,
+          held,
+          other,
+          attempts,
+          acceptedAt,
+          releasedAt,
+          nextAttempt,
+          reason,
+          reachable,
+          traces,
+          transfer);
+    }
+
     public TransactionStatus {
       reachable = List.copyOf(reachable);
       traces = List.copyOf(traces);
@@ -236,7 +262,7 @@ public sealed interface Report {
     public boolean inOutbox() {
       return switch (stage) {
         case QUEUED, OFFERED, CONFIRMING -> true;
-        case IN_CUSTODY, DEAD, NOT_OURS -> false;
+        case IN_CUSTODY, DEAD, DISCARDED, NOT_OURS -> false;
       };
     }
 
@@ -245,7 +271,7 @@ public sealed interface Report {
       return (int) traces.stream().filter(trace -> trace.custody().isPresent()).count();
     }
 
-    /** Number of reachable peers known to have it. */
+    /** Number of reachable peers that have shown a copy. */
     public int reached() {
       Set<PeerId> now = new LinkedHashSet<>(reachable);
       return (int)
@@ -265,6 +291,8 @@ public sealed interface Report {
     IN_CUSTODY,
     /** A dead letter: no peer took it. */
     DEAD,
+    /** A dead letter that an operator has discarded. Peers can still read it from the log. */
+    DISCARDED,
     /** Not submitted here, or so long ago that only the copy is left. */
     NOT_OURS
   }
@@ -309,9 +337,9 @@ public sealed interface Report {
       return new PeerTrace(peer, announced, fetched, custody, echoed, bytes);
     }
 
-    /** Whether the peer is known to have the transaction. */
+    /** Whether the peer has shown a copy. One that has only fetched it may still reject it. */
     public boolean hasIt() {
-      return fetched.isPresent() || custody.isPresent() || echoed.isPresent();
+      return custody.isPresent() || echoed.isPresent();
     }
   }
 
@@ -404,6 +432,10 @@ public sealed interface Report {
     READ_ONLY,
     /** The store could not commit the submission. */
     STORAGE_ERROR,
+    /** The node's validator has rejected the transaction. */
+    INVALID,
+    /** The node's validator is not working. */
+    VALIDATOR_ABSENT,
     /** The node is shutting down or being drained. */
     SHUTTING_DOWN
   }
@@ -413,11 +445,16 @@ public sealed interface Report {
    *
    * @param hops in the order of the answers
    * @param silent peers that did not answer in time
+   * @param absentLeaves leaves that may receive its topic, but are not linked
+   * @param wasSent false if too many questions were open, so that nobody was asked
    */
-  record Traced(TxId id, List<Hop> hops, List<PeerId> silent) implements Report {
+  record Traced(
+      TxId id, List<Hop> hops, List<PeerId> silent, List<PeerId> absentLeaves, boolean wasSent)
+      implements Report {
     public Traced {
       hops = List.copyOf(hops);
       silent = List.copyOf(silent);
+      absentLeaves = List.copyOf(absentLeaves);
     }
   }
 
@@ -433,10 +470,11 @@ public sealed interface Report {
    *
    * @param stored transactions on disk, those included that were there before
    * @param known those of them that this node knew before
+   * @param invalid transactions that the validator has rejected
    * @param problem why the others were not saved
    * @param detail the problem as text, or empty
    */
-  record Imported(int stored, int known, Optional<Refusal> problem, String detail)
+  record Imported(int stored, int known, int invalid, Optional<Refusal> problem, String detail)
       implements Report {}
 
   /**
@@ -446,9 +484,15 @@ public sealed interface Report {
    *     HopState#HELD}
    * @param within largest error of that time
    * @param from the peer that sent it; empty for a submission, or if unknown
+   * @param reason the peer's text on why it is missing or invalid, or empty
    */
   record Hop(
-      PeerId peer, HopState state, Optional<Instant> at, Duration within, Optional<PeerId> from) {}
+      PeerId peer,
+      HopState state,
+      Optional<Instant> at,
+      Duration within,
+      Optional<PeerId> from,
+      String reason) {}
 
   /** Replies to {@link Input.AddressAsked}. */
   record Address(AddressView view) implements Report {}

@@ -18,7 +18,6 @@ import java.util.Optional;
  * @param peers the rows of the peer table
  * @param tableKey the secret that assigns peers to buckets, if drawn
  * @param reputations of peers, with their bans; the longest idle peer first
- * @param rejected transactions rejected by subscribers, oldest rejection first
  * @param history what concerns the transfer of history
  * @param spill the entries of the outbox that stay on disk until the core asks for them
  */
@@ -30,7 +29,6 @@ public record StoredState(
     List<StoredPeer> peers,
     Optional<Long> tableKey,
     List<Reputation> reputations,
-    List<TxId> rejected,
     History history,
     List<SpillGroup> spill) {
 
@@ -72,8 +70,7 @@ public record StoredState(
 
   /** The same state with a spill. */
   public StoredState withSpill(List<SpillGroup> groups) {
-    return new StoredState(
-        outbox, dead, held, pins, peers, tableKey, reputations, rejected, history, groups);
+    return new StoredState(outbox, dead, held, pins, peers, tableKey, reputations, history, groups);
   }
 
   /** A state without transfers of history. */
@@ -84,18 +81,16 @@ public record StoredState(
       List<BootstrapNode> pins,
       List<StoredPeer> peers,
       Optional<Long> tableKey,
-      List<Reputation> reputations,
-      List<TxId> rejected) {
-    this(outbox, dead, held, pins, peers, tableKey, reputations, rejected, History.NONE, List.of());
+      List<Reputation> reputations) {
+    this(outbox, dead, held, pins, peers, tableKey, reputations, History.NONE, List.of());
   }
 
   /** The same state with what concerns the transfer of history. */
   public StoredState with(History past) {
-    return new StoredState(
-        outbox, dead, held, pins, peers, tableKey, reputations, rejected, past, spill);
+    return new StoredState(outbox, dead, held, pins, peers, tableKey, reputations, past, spill);
   }
 
-  /** A state without reputations or rejections. */
+  /** A state without reputations. */
   public StoredState(
       List<OutboxRow> outbox,
       List<DeadLetter> dead,
@@ -103,7 +98,7 @@ public record StoredState(
       List<BootstrapNode> pins,
       List<StoredPeer> peers,
       Optional<Long> tableKey) {
-    this(outbox, dead, held, pins, peers, tableKey, List.of(), List.of());
+    this(outbox, dead, held, pins, peers, tableKey, List.of());
   }
 
   public StoredState {
@@ -115,21 +110,14 @@ public record StoredState(
     pins = List.copyOf(pins);
     peers = List.copyOf(peers);
     reputations = List.copyOf(reputations);
-    rejected = List.copyOf(rejected);
   }
 
   /** Prints only numbers and no secrets: inputs are logged. */
   @Override
   public String toString() {
     return String.format(
-        "StoredState[outbox=%d, dead=%d, held=%d, pins=%d, peers=%d, reputations=%d, rejected=%d]",
-        outbox.size(),
-        dead.size(),
-        held.size(),
-        pins.size(),
-        peers.size(),
-        reputations.size(),
-        rejected.size());
+        "StoredState[outbox=%d, dead=%d, held=%d, pins=%d, peers=%d, reputations=%d]",
+        outbox.size(), dead.size(), held.size(), pins.size(), peers.size(), reputations.size());
   }
 
   /**

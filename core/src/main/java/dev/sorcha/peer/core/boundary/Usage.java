@@ -15,8 +15,6 @@ public record Usage(Resource resource, long used, long limit) {
     BODY_REQUESTS,
     /** Bytes of recent bodies in memory. */
     RECENT_BODY_BYTES,
-    /** Transactions that a subscriber rejected. */
-    REJECTED_TRANSACTIONS,
     /** Callers that wait for the copies of a submission. */
     COPY_CALLERS,
     /** Pruned bodies that readers want from peers. */

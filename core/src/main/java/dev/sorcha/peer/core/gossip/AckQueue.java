@@ -94,7 +94,7 @@ final class AckQueue {
               .map(since -> Math.clamp(Duration.between(since, now).toMillis(), 1, 1 << 30))
               .orElse(0));
     }
-    return held;
+    return Collections.unmodifiableList(held);
   }
 
   private Optional<Instant> takeArrivedAt(TxId id) {

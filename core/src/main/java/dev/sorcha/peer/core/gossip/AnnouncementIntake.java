@@ -15,6 +15,7 @@ import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -166,7 +167,7 @@ public final class AnnouncementIntake {
   /** If too many checks wait, the request is dropped: the peer repeats it until it has custody. */
   private void onCustodyWanted(PeerId from, Announcement what) {
     TxId id = what.id();
-    if (holdings.isRejected(id) || acks.onWanted(from, id)) {
+    if (acks.onWanted(from, id)) {
       return;
     }
     checks.add(
@@ -195,10 +196,7 @@ public final class AnnouncementIntake {
     }
     StoreChecks.Result answer =
         (stored, at, next) -> {
-          boolean fetches =
-              !stored
-                  && !holdings.isRejected(what.id())
-                  && fetch(from, sized(what), false, at, at, next);
+          boolean fetches = !stored && fetch(from, sized(what), false, at, at, next);
           boolean isDurable = stored && acks.mayConfirm(what.id());
           next.respond(replyTo, new Response.Ack(notify, stored, fetches, Optional.of(isDurable)));
         };
@@ -295,7 +293,7 @@ public final class AnnouncementIntake {
       }
     }
     large.clear();
-    return taken;
+    return Collections.unmodifiableList(taken);
   }
 
   /** There is no room to fetch this large transaction. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -159,7 +160,7 @@ final class Announcer {
     }
     int lots = tellers;
     left.removeIf(neighbour -> random.nextInt(lots) >= TELLERS);
-    return left;
+    return Collections.unmodifiableList(left);
   }
 
   private List<Neighbour> draw(Spread spread, Collection<Neighbour> from, int max) {

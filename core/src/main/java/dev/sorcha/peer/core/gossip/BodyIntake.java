@@ -8,19 +8,23 @@ import dev.sorcha.peer.core.boundary.LineActivity;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Pushed;
 import dev.sorcha.peer.core.boundary.Timer;
+import dev.sorcha.peer.core.model.Check;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Takes in bodies from peers: requested from one peer at a time, or pushed within credit. A correct
- * and new body is saved and announced at once.
+ * and new body is saved and announced at once. A validating node announces it only after its
+ * commit.
  *
  * <p>A body that arrives without request or credit is taken within the limit of its sender. Beyond
  * it the body counts as an announcement.
@@ -56,6 +60,33 @@ public final class BodyIntake {
    * {@link GossipConfig#announcedTotal}; beyond it the oldest is announced after all.
    */
   private final LinkedHashSet<TxId> untold = new LinkedHashSet<>();
+
+  /** On a validating node, the new bodies that {@link Holdings} is saving. */
+  private final LinkedHashMap<TxId, Unjudged> unjudged = new LinkedHashMap<>();
+
+  /**
+   * A peer was the first to deliver a transaction.
+   *
+   * @param wasInvited whether it was requested, or pushed within credit
+   */
+  public record FirstDelivery(PeerId from, boolean wasInvited) {}
+
+  /** What must wait until a body has proved valid. */
+  private static final class Unjudged {
+    final Transaction body;
+    final Collection<PeerId> informed;
+
+    /** Empty if only the peers that cannot catch up are told. */
+    final Optional<BodyPath> path;
+
+    Optional<FirstDelivery> delivery = Optional.empty();
+
+    Unjudged(Transaction body, Collection<PeerId> informed, Optional<BodyPath> path) {
+      this.body = body;
+      this.informed = informed;
+      this.path = path;
+    }
+  }
 
   BodyIntake(
       GossipConfig config,
@@ -116,7 +147,9 @@ public final class BodyIntake {
     pulls.onArrived(id);
     out.publish(new NodeEvent.Learned(id, from, body.size()));
     holdings.save(body, from, Optional.empty(), acks.onSaving(id), out);
-    if (firstSeen.isEmpty()) {
+    if (firstSeen.isEmpty() && config.validates()) {
+      unjudged.put(id, new Unjudged(body, informed(id, from), Optional.empty()));
+    } else if (firstSeen.isEmpty()) {
       broadcast.spreadToDependents(new Announcement(id, body.size()), informed(id, from));
     }
   }
@@ -291,12 +324,58 @@ public final class BodyIntake {
     credits.onLearned(transaction.size(), path);
     out.publish(new NodeEvent.Learned(id, from, transaction.size()));
     holdings.save(transaction, from, pushedBy, acks.onSaving(id), out);
-    Announcement what = new Announcement(id, transaction.size());
-    if (untold.remove(id)) {
+    Optional<BodyPath> spreadPath = untold.remove(id) ? Optional.empty() : Optional.of(path);
+    if (config.validates()) {
+      unjudged.put(id, new Unjudged(transaction, informed, spreadPath));
+    } else {
+      spread(transaction, spreadPath, informed, now, out);
+    }
+  }
+
+  private void spread(
+      Transaction body,
+      Optional<BodyPath> path,
+      Collection<PeerId> informed,
+      Instant now,
+      Effects out) {
+    Announcement what = new Announcement(body.id(), body.size());
+    if (path.isEmpty()) {
       broadcast.spreadToDependents(what, informed);
     } else {
-      broadcast.spread(what, Optional.of(transaction), false, path, informed, now, out);
+      broadcast.spread(what, Optional.of(body), false, path.get(), informed, now, out);
     }
+  }
+
+  /** Returns whether the body awaits its verdict. {@link #onKept} then returns the delivery. */
+  public boolean defers(TxId id, PeerId from, boolean wasInvited) {
+    Unjudged waiting = unjudged.get(id);
+    if (waiting != null) {
+      waiting.delivery = Optional.of(new FirstDelivery(from, wasInvited));
+    }
+    return waiting != null;
+  }
+
+  /** Spreads a body that has awaited its verdict. Must precede {@link Gossip#onKept}. */
+  public Optional<FirstDelivery> onKept(TxId id, Instant now, Effects out) {
+    Unjudged valid = unjudged.remove(id);
+    if (valid == null) {
+      return Optional.empty();
+    }
+    // Further peers may have announced it in the meantime.
+    LinkedHashSet<PeerId> informed = new LinkedHashSet<>(valid.informed);
+    informed.addAll(pulls.announcersOf(id));
+    spread(valid.body, valid.path, informed, now, out);
+    return valid.delivery;
+  }
+
+  void onNotKept(TxId id) {
+    unjudged.remove(id);
+  }
+
+  void checkInvariants() {
+    Check.invariant(
+        unjudged.keySet().stream().allMatch(holdings::isSaving),
+        "only a body that is being saved awaits its verdict");
   }
 
   /**
@@ -333,7 +412,7 @@ public final class BodyIntake {
     }
     LinkedHashSet<PeerId> informed = new LinkedHashSet<>(announcers);
     informed.add(from);
-    return informed;
+    return Collections.unmodifiableCollection(informed);
   }
 
   /** A large transaction from peers is on disk: it is announced to others. */

@@ -110,7 +110,7 @@ public final class BodyServer {
   /** Reads a body from the disk, at once or later. Returns false if that is impossible. */
   private boolean mayLoad(TxId id, LoadFor reader, Effects out) {
     // Anybody can ask for IDs that do not exist, so those requests get few slots.
-    boolean isOld = holdings.mayHaveOnDisk(id) && waitingLoads.size() < MAX_LOADS;
+    boolean isOld = !holdings.isSeen(id) && waitingLoads.size() < MAX_LOADS;
     if (!(isOld || holdings.servesWhole(id)) || waitingLoads.size() >= MAX_WAITING_LOADS) {
       return false;
     }
@@ -128,8 +128,7 @@ public final class BodyServer {
       boolean isGone =
           next.reader() instanceof LoadFor.Peer(var peer) && !neighbours.contains(peer);
       if (!isGone) {
-        int size =
-            holdings.mayHaveOnDisk(next.id()) ? Frame.MAX_WHOLE : holdings.seen().sizeOf(next.id());
+        int size = holdings.isSeen(next.id()) ? holdings.seen().sizeOf(next.id()) : Frame.MAX_WHOLE;
         loading.add(new Load(size, next.reader()));
         loadingBytes += size;
         out.load(next.id(), next.reader());
@@ -177,8 +176,7 @@ public final class BodyServer {
   private void sendGathered(Effects out) {
     for (Gathered next : gathered) {
       TxId id = next.body().id();
-      answer(
-          id, Optional.of(next.body()).filter(_ -> !holdings.isRejected(id)), next.reader(), out);
+      answer(id, Optional.of(next.body()), next.reader(), out);
     }
     gathered.clear();
     gatheredCost = 0;
@@ -191,7 +189,7 @@ public final class BodyServer {
     if (read.isEmpty()) {
       holdings.seen().gone(id);
     }
-    answer(id, read.filter(any -> !holdings.isRejected(id)), reader, out);
+    answer(id, read, reader, out);
   }
 
   /** The body could not be read; a later request may succeed. */

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * Announcements of transactions that their origin has just pushed to all peers. They are needed
  * only if the origin died in the middle of its pushes. Then its link ends at once, and they are
- * sent. Otherwise they are dropped (docs/adr/0022).
+ * sent. Otherwise they are dropped (design/adr/0022).
  */
 final class DeferredAnnouncements {
 

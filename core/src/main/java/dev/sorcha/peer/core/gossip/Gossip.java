@@ -15,6 +15,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -416,44 +417,53 @@ public final class Gossip {
   }
 
   /**
-   * The store has dropped a body as a duplicate. It counts as seen, so that it is not fetched
-   * again, but is neither offered nor acknowledged. A peer that wants custody asks again.
+   * A body was dropped as a duplicate, or as invalid. It counts as seen, so that it is not fetched
+   * again, but is neither offered nor acknowledged. A peer that wants custody may ask again.
+   *
+   * @return the peers that wanted custody
    */
-  public void onDropped(Announcement what) {
+  public List<PeerId> onDropped(Announcement what, boolean isInvalid) {
     TxId id = what.id();
+    bodyIntake.onNotKept(id);
     holdings.onKept(id);
     holdings.onHeld(what);
-    holdings.seen().gone(id);
-    pulls.onDone(id);
-    acks.onSaveFailed(id);
+    if (isInvalid) {
+      holdings.seen().invalid(id);
+    } else {
+      holdings.seen().gone(id);
+    }
+    List<PeerId> wantCustody = new ArrayList<>(pulls.onDone(id));
+    wantCustody.addAll(acks.onSaveFailed(id));
     announcer.forget(id);
     neighbours.withdraw(id);
+    return wantCustody;
   }
 
   /**
    * A body from a peer could not be saved. It does not count as known, no peer gets an
    * acknowledgement, and the next announcement saves it again. While it is in memory it is
-   * announced and served: a node whose disk has failed still relays.
+   * announced and served: a node whose disk has failed still relays, unless it validates.
+   *
+   * @return whether the body was being saved
    */
-  public void onSaveFailed(TxId id, String detail, Effects out) {
-    if (holdings.onSaveFailed(id)) {
+  public boolean onSaveFailed(TxId id) {
+    bodyIntake.onNotKept(id);
+    boolean wasSaving = holdings.onSaveFailed(id);
+    if (wasSaving) {
       pulls.onDone(id);
       acks.onSaveFailed(id);
+    }
+    return wasSaving;
+  }
+
+  /** The same if the disk is the cause. */
+  public void onSaveFailed(TxId id, String detail, Effects out) {
+    if (onSaveFailed(id)) {
       out.publish(new NodeEvent.StorageFailed(id, detail));
     }
   }
 
   // Requests from peers.
-
-  /**
-   * A local subscriber rejects a transaction: it stays known, but is neither announced nor served.
-   */
-  public void onRejected(TxId id) {
-    if (holdings.reject(id)) {
-      announcer.forget(id);
-      neighbours.withdraw(id);
-    }
-  }
 
   /** The damaged bytes of a transaction are on the disk again. */
   public void onRepaired(Announcement what) {
@@ -540,6 +550,11 @@ public final class Gossip {
     }
   }
 
+  /** The same for a peer that must get no false result. Returns false if there will be none. */
+  public boolean tryCheckStored(PeerId asker, TxId id, StoreChecks.Result result) {
+    return checks.add(Optional.of(asker), id, result);
+  }
+
   /** The same for a local caller, which may also ask about IDs older than the seen set. */
   public void checkStored(TxId id, Instant now, Effects out, StoreChecks.Result result) {
     if (!checks.add(Optional.empty(), id, result)) {
@@ -558,7 +573,6 @@ public final class Gossip {
         new Usage(Resource.ANNOUNCEMENTS, pulls.size(), config.announcedTotal()),
         new Usage(Resource.BODY_REQUESTS, pulls.inFlight(), config.inFlightTotal()),
         new Usage(Resource.RECENT_BODY_BYTES, holdings.bytesInMemory(), config.poolBytes()),
-        new Usage(Resource.REJECTED_TRANSACTIONS, holdings.rejections(), Rejected.MAX),
         new Usage(Resource.BODY_READS, bodyServer.waiting(), BodyServer.MAX_WAITING_LOADS));
   }
 
@@ -566,6 +580,7 @@ public final class Gossip {
   public void checkInvariants() {
     neighbours.checkInvariants(holdings::savingCostOf);
     holdings.checkInvariants();
+    bodyIntake.checkInvariants();
     pulls.checkInvariants();
     refetches.checkInvariants();
   }

@@ -30,8 +30,7 @@ import java.time.Duration;
  *     other peer to ask
  * @param recentOnLinkUp IDs announced to a peer that comes up; default 1,000, one frame
  * @param push how bodies travel between peers that support pushes; unused with an explicit fan-out
- * @param obeysVerdicts whether transactions rejected by a local subscriber are neither announced
- *     nor served; default false: otherwise any holder of the API token could censor transactions
+ * @param validates whether a validator judges each body before it is stored; default false
  * @param announces whether the node announces and pushes transactions; false for a read-only one
  * @param leafBytesPerSecond the most that a hub fetches from each leaf; default 0, for no limit
  */
@@ -52,7 +51,7 @@ public record GossipConfig(
     Duration announcedTtl,
     int recentOnLinkUp,
     PushConfig push,
-    boolean obeysVerdicts,
+    boolean validates,
     boolean announces,
     long leafBytesPerSecond)
     implements GossipConfigBuilder.With {
@@ -110,7 +109,7 @@ public record GossipConfig(
       Duration announcedTtl,
       int recentOnLinkUp,
       PushConfig push,
-      boolean obeysVerdicts,
+      boolean validates,
       boolean announces) {
     this(
         fanout,
@@ -128,7 +127,7 @@ public record GossipConfig(
         announcedTtl,
         recentOnLinkUp,
         push,
-        obeysVerdicts,
+        validates,
         announces,
         0);
   }

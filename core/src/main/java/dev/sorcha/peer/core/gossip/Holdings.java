@@ -16,17 +16,17 @@ import java.util.stream.Stream;
 
 /**
  * The transactions that this node has, from verification on: on their way to the disk, seen, or
- * only in memory because the disk refused them. Also decides which of them peers get.
+ * only in memory because the disk refused them.
  *
- * <p>Only verified and committed transactions are seen. One that a subscriber has rejected stays
- * seen, but is neither announced nor served. Bodies on their way to the disk are bounded by {@link
- * GossipConfig#inFlightTotal} and by the credit of the peers that push them.
+ * <p>Only verified and committed transactions are seen. Bodies on their way to the disk are bounded
+ * by {@link GossipConfig#inFlightTotal} and by the credit of the peers that push them. A validating
+ * node gives no peer a body of others before its commit, because it may be invalid.
  */
 public final class Holdings {
 
   private final SeenSet seen;
   private final TransactionPool pool;
-  private final Rejected rejected = new Rejected();
+  private final boolean validates;
 
   /** Verified and being saved: these may be served and announced, but do not count as known. */
   private final LinkedHashMap<TxId, Saving> saving = new LinkedHashMap<>();
@@ -37,8 +37,9 @@ public final class Holdings {
    * A body on its way to the disk.
    *
    * @param pushedBy the peer whose credit the body uses until it is saved
+   * @param isUnjudged whether the validator may still reject it
    */
-  private record Saving(Transaction transaction, Optional<Neighbour> pushedBy) {
+  private record Saving(Transaction transaction, Optional<Neighbour> pushedBy, boolean isUnjudged) {
 
     Announcement announcement() {
       return new Announcement(transaction.id(), transaction.size());
@@ -52,6 +53,7 @@ public final class Holdings {
 
   Holdings(GossipConfig config) {
 
+    this.validates = config.validates();
     this.seen = new SeenSet(config.seenCapacity());
     this.pool = new TransactionPool(config.poolBytes());
   }
@@ -65,7 +67,7 @@ public final class Holdings {
 
   /** Notes that a transaction is on the disk, perhaps again after it was pruned. */
   void onHeld(Announcement what) {
-    if (!seen.add(what.id(), (int) what.sizeBytes()) && !rejected.contains(what.id())) {
+    if (!seen.add(what.id(), (int) what.sizeBytes())) {
       seen.back(what.id(), (int) what.sizeBytes());
     }
   }
@@ -91,7 +93,7 @@ public final class Holdings {
       Optional<Neighbour> pushedBy,
       boolean urgent,
       Effects out) {
-    if (saving.put(transaction.id(), new Saving(transaction, pushedBy)) == null) {
+    if (saving.put(transaction.id(), new Saving(transaction, pushedBy, validates)) == null) {
       savingBytes += transaction.size();
     }
     out.save(new Change.Keep(transaction, from, urgent, purposeOf(transaction.id())));
@@ -107,7 +109,8 @@ public final class Holdings {
    * also if it is known: its bytes may have been pruned.
    */
   public void onImported(Transaction transaction, PeerId from, boolean urgent, Effects out) {
-    if (saving.putIfAbsent(transaction.id(), new Saving(transaction, Optional.empty())) == null) {
+    if (saving.putIfAbsent(transaction.id(), new Saving(transaction, Optional.empty(), validates))
+        == null) {
       savingBytes += transaction.size();
     }
     out.save(new Change.Keep(transaction, from, urgent, Change.Purpose.COPY));
@@ -115,7 +118,7 @@ public final class Holdings {
 
   /** Notes an own submission that peers may get while its fsync runs. */
   public void onOwnAppended(Transaction transaction) {
-    saving.put(transaction.id(), new Saving(transaction, Optional.empty()));
+    saving.put(transaction.id(), new Saving(transaction, Optional.empty(), false));
     savingBytes += transaction.size();
   }
 
@@ -130,13 +133,18 @@ public final class Holdings {
     return saved != null;
   }
 
-  /** Notes a failed save; the body stays in memory. Returns whether the body was being saved. */
+  /**
+   * Notes a failed save; a body that peers may get stays in memory. Returns whether the body was
+   * being saved.
+   */
   boolean onSaveFailed(TxId id) {
     Saving failed = saving.remove(id);
     if (failed != null) {
       failed.settle();
       savingBytes -= failed.transaction().size();
-      pool.put(failed.transaction());
+      if (!failed.isUnjudged()) {
+        pool.put(failed.transaction());
+      }
     }
     return failed != null;
   }
@@ -146,11 +154,6 @@ public final class Holdings {
   /** Whether the transaction is seen, or its verified bytes are in memory. */
   public boolean has(TxId id) {
     return seen.contains(id) || saving.containsKey(id) || pool.contains(id);
-  }
-
-  /** Number of transactions that a subscriber rejected. */
-  int rejections() {
-    return rejected.size();
   }
 
   /** Size of the bodies in the pool. */
@@ -188,9 +191,11 @@ public final class Holdings {
     return pool.find(id).or(() -> beingSaved(id));
   }
 
-  /** Returns a body from a peer that is on its way to the disk. */
+  /** Returns a body from a peer that is on its way to the disk, unless it may be invalid. */
   public Optional<Transaction> beingSaved(TxId id) {
-    return Optional.ofNullable(saving.get(id)).map(Saving::transaction);
+    return Optional.ofNullable(saving.get(id))
+        .filter(it -> !it.isUnjudged())
+        .map(Saving::transaction);
   }
 
   /**
@@ -201,55 +206,24 @@ public final class Holdings {
    */
   Stream<Announcement> recent(int max) {
     return Stream.of(
-            saving.values().stream().map(Saving::announcement).toList(),
+            saving.values().stream()
+                .filter(it -> !it.isUnjudged())
+                .map(Saving::announcement)
+                .toList(),
             pool.besides(seen::contains),
             seen.newest(max))
         .flatMap(List::stream)
-        .distinct()
-        .filter(what -> !rejected.contains(what.id()));
+        .distinct();
   }
 
-  // Verdicts of subscribers.
-
-  /** A local subscriber rejects a transaction. Returns whether that is new. */
-  boolean reject(TxId id) {
-    boolean added = rejected.add(id);
-    if (added) {
-      seen.gone(id);
-      pool.remove(id);
-    }
-    return added;
-  }
-
-  /**
-   * The verdict that rejected a transaction is revoked: reconciliation offers it again.
-   *
-   * @param sizeBytes size of its body; 0 if the body was pruned
-   */
-  public void tolerate(TxId id, int sizeBytes) {
-    if (rejected.remove(id) && sizeBytes > 0) {
-      seen.back(id, sizeBytes);
-    }
-  }
-
-  /** Whether a subscriber has rejected a transaction, so that no peer gets it. */
-  public boolean isRejected(TxId id) {
-    return rejected.contains(id);
-  }
-
-  /** Whether peers get the transaction from this node. */
-  public boolean serves(TxId id) {
-    return seen.contains(id) && !rejected.contains(id);
-  }
-
-  /** Whether only the disk can tell if a peer may get the transaction. */
-  public boolean mayHaveOnDisk(TxId id) {
-    return !seen.contains(id) && !rejected.contains(id);
+  /** Whether this node validates, and has not stored the transaction. No peer may hear of it. */
+  public boolean withholds(TxId id) {
+    return validates && seen.sizeOf(id) == 0;
   }
 
   /** Whether peers get the transaction as one body: a large one is served in chunks. */
   boolean servesWhole(TxId id) {
-    return serves(id) && !seen.isLargerThan(id, Frame.MAX_WHOLE);
+    return isSeen(id) && !seen.isLargerThan(id, Frame.MAX_WHOLE);
   }
 
   /** The cost of a peer's pushed bodies that are on their way to the disk. */

@@ -36,7 +36,7 @@ final class PullTimeout {
   /**
    * Time for a peer that has never served a body: a tenth, since it may never do so. Late bodies
    * are accepted all the same. The extra requests cost up to a twentieth more copies of the first
-   * transactions (docs/adr/0022).
+   * transactions (design/adr/0022).
    *
    * @param first time for a peer that has served a body
    */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -375,7 +376,7 @@ public final class Pulls {
     }
     // The leaf that has waited longest gets the next free room.
     askedLeaves.forEach(leaf -> peers.putLast(leaf, side(leaf)));
-    return asks;
+    return Collections.unmodifiableList(asks);
   }
 
   private boolean pausesForPace(PeerId leaf, Instant now) {
@@ -661,7 +662,7 @@ public final class Pulls {
         }
       }
     }
-    return wantCustody;
+    return Collections.unmodifiableList(wantCustody);
   }
 
   /** Drops old entries without a peer left to ask. Entries are in order of age. */

@@ -21,12 +21,12 @@ import java.time.Duration;
  * @param pushBytes the largest body that is pushed to peers that want every body; larger ones are
  *     announced and requested, unless their origin has a fast line; default 64 KiB
  * @param earlyMost peers to which one node pushes a new body; default 16, four times as many by its
- *     origin (docs/adr/0035)
+ *     origin (design/adr/0035)
  * @param gap between two lists of announcements to a peer that is not our eager peer: the first
  *     goes at once, later announcements wait; default 100 ms. A guess
  * @param spareTime how long a node holds back announcements of bodies that their origin pushed to
  *     all peers, in case the origin disconnects; default 1 s: the end of a link is known at once
- *     (docs/adr/0022)
+ *     (design/adr/0022)
  * @param custodyGap between two lists of acknowledgements to a peer, with up to five neighbours:
  *     the first goes at once, later ones wait; default 500 ms. A guess
  * @param listMost length at which a list goes out at once; default 64. A guess

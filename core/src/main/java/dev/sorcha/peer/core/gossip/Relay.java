@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 final class Relay {
 
   /**
-   * Known peers up to which only the origin pushes beyond its eager links (docs/adr/0022). Up to
+   * Known peers up to which only the origin pushes beyond its eager links (design/adr/0022). Up to
    * {@link #TWO_STEPS} the first relays do so too. In a network of 1,000 nodes a peer table holds
    * 510 in the median, and 1,000 at most.
    */

@@ -32,6 +32,12 @@ public final class SeenSet {
   /** Instead of a size: the body was pruned or is not served. */
   private static final int GONE = -1;
 
+  /** Instead of a size: the validator has rejected the body. */
+  private static final int INVALID = -2;
+
+  /** Instead of a size: the ID has left the table, and only keeps its number from being reused. */
+  private static final int FORGOTTEN = -3;
+
   private final int capacity;
 
   /** Pages of the ring. Only the last one may be shorter. */
@@ -67,6 +73,11 @@ public final class SeenSet {
     return table[slotOf(id)] != FREE;
   }
 
+  /** Whether older IDs may have left the set. */
+  public boolean isFull() {
+    return size >= capacity;
+  }
+
   /** The number of the oldest ID. */
   public long first() {
     return added - size;
@@ -84,7 +95,7 @@ public final class SeenSet {
    */
   public Optional<Announcement> numbered(long number) {
     int position = positionOf(number);
-    return sizes[position] == GONE
+    return sizes[position] < 0
         ? Optional.empty()
         : Optional.of(new Announcement(at(position), sizes[position]));
   }
@@ -157,8 +168,32 @@ public final class SeenSet {
   /** The body cannot be served; the ID stays known. */
   public void gone(TxId id) {
     int position = positionIn(slotOf(id));
-    if (position >= 0) {
+    if (position >= 0 && sizes[position] != INVALID) {
       sizes[position] = GONE;
+    }
+  }
+
+  /** The validator has rejected the body; the ID stays known until {@link #forgetInvalid}. */
+  void invalid(TxId id) {
+    int position = positionIn(slotOf(id));
+    if (position >= 0) {
+      sizes[position] = INVALID;
+    }
+  }
+
+  /** Whether the validator has rejected the body. */
+  public boolean isInvalid(TxId id) {
+    int position = positionIn(slotOf(id));
+    return position >= 0 && sizes[position] == INVALID;
+  }
+
+  /** Makes the rejected IDs unknown again. */
+  public void forgetInvalid() {
+    for (int position = 0; position < size; position++) {
+      if (sizes[position] == INVALID) {
+        free(slotOf(at(position)));
+        sizes[position] = FORGOTTEN;
+      }
     }
   }
 
@@ -255,7 +290,9 @@ public final class SeenSet {
   }
 
   private void dropOldest() {
-    free(slotOf(at(oldest)));
+    if (sizes[oldest] != FORGOTTEN) {
+      free(slotOf(at(oldest)));
+    }
     oldest = (oldest + 1) % positions();
     size--;
   }
@@ -295,7 +332,9 @@ public final class SeenSet {
     sizes = Arrays.copyOf(sizes, positions);
     table = new int[tableLength(positions)];
     for (int position = 0; position < size; position++) {
-      index(at(position), position);
+      if (sizes[position] != FORGOTTEN) {
+        index(at(position), position);
+      }
     }
   }
 }

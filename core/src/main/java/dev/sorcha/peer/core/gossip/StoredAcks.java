@@ -3,9 +3,12 @@ package dev.sorcha.peer.core.gossip;
 import dev.sorcha.peer.core.model.CompactSet;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Acknowledges copies to the peers that asked for it, only after the store's next fsync: a power
@@ -86,9 +89,11 @@ public final class StoredAcks {
     }
   }
 
-  /** Notes a failed save. Peers must ask for the acknowledgement again. */
-  void onSaveFailed(TxId id) {
-    uncommitted.remove(id);
+  /** Notes a failed save. Returns the peers that must ask for the acknowledgement again. */
+  List<PeerId> onSaveFailed(TxId id) {
+    List<PeerId> waiting = new ArrayList<>();
+    Optional.ofNullable(uncommitted.remove(id)).ifPresent(peers -> peers.forEach(waiting::add));
+    return waiting;
   }
 
   /** Notes an fsync: all waiting peers get their acknowledgement. */
@@ -118,9 +123,9 @@ public final class StoredAcks {
     return waiting != null;
   }
 
-  /** Whether bytes that the store has just verified are flushed, and would be served. */
+  /** Whether bytes that the store has just verified are flushed. */
   public boolean mayConfirm(TxId id) {
-    return !unflushed.containsKey(id) && !holdings.isSaving(id) && !holdings.isRejected(id);
+    return !unflushed.containsKey(id) && !holdings.isSaving(id);
   }
 
   /** The store has verified bytes that were flushed earlier. */
@@ -129,11 +134,9 @@ public final class StoredAcks {
     urgent.remove(id);
   }
 
-  /**
-   * Acknowledges to a peer that a transaction is on the disk, unless this node would not serve it.
-   */
+  /** Acknowledges to a peer that a transaction is on the disk. */
   void confirm(PeerId peer, TxId id) {
-    if (neighbours.contains(peer) && !holdings.isRejected(id)) {
+    if (neighbours.contains(peer)) {
       neighbours.get(peer).acks().add(id, urgent.contains(id));
     }
   }

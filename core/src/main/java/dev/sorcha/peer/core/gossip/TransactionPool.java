@@ -82,14 +82,6 @@ final class TransactionPool {
     return young.containsKey(id) || old.containsKey(id);
   }
 
-  void remove(TxId id) {
-    Transaction inYoung = young.remove(id);
-    Transaction removed = inYoung == null ? old.remove(id) : inYoung;
-    if (removed != null) {
-      bytes -= removed.size();
-    }
-  }
-
   /** Bodies that are only in memory, newest first. */
   List<Announcement> besides(Predicate<TxId> onDisk) {
     return Stream.of(young, old)

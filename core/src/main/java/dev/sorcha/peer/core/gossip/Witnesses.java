@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>Rationale: one announcement is enough where an origin has no link to a peer, or died in the
  * middle of its pushes. Announcements to all peers would cost a message on every link of the
- * network, whatever the load (docs/adr/0035). With a sample of n, one node in e<sup>n</sup> gets no
- * announcement, and reconciliation finds the transaction.
+ * network, whatever the load (design/adr/0035). With a sample of n, one node in e<sup>n</sup> gets
+ * no announcement, and reconciliation finds the transaction.
  */
 final class Witnesses {
 

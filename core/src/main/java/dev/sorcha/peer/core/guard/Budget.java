@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.guard;
 
 import dev.sorcha.peer.core.boundary.Limit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 
@@ -71,7 +72,7 @@ final class Budget {
     }
     List<Limit> limits = new ArrayList<>(met.keySet());
     limits.removeIf(limit -> !isAt(limit, atNanos));
-    return limits;
+    return Collections.unmodifiableList(limits);
   }
 
   private boolean isAt(Limit limit, long atNanos) {

@@ -74,20 +74,32 @@ final class AdmissionRules {
   }
 
   private static String remedy(NodeEvent.Excluded refusal, Facts facts) {
+    boolean hasOwnAuthority = facts.machine().ownAuthority().certificateFile().isPresent();
     return switch (refusal.why()) {
       case NOT_A_MEMBER ->
-          JOIN + "; if the network has its own authority, set Security.CertificatePath instead";
+          hasOwnAuthority
+              ? "ask their operators to add this node's authority to Security.TrustedCAs, or add"
+                  + " its intermediate certificates to the file of Security.CertificatePath"
+              : JOIN
+                  + "; if the network has its own authority, set Security.CertificatePath instead";
       case REMOVED ->
           Removal.isReplacementQuotedIn(refusal.detail())
               ? remedyForReplacedKey(facts).orElse(JOIN)
               : JOIN;
       case NOT_LISTED -> "ask their operators to add this node's ID to Security.AllowedPeers";
       case EXPIRED ->
-          "check the clocks of both machines, and renew this node's certificate; 'sorcha-peer"
-              + " explain cert.expiring' says how";
+          "check the clocks of both machines; if they are right, "
+              + MachineRules.remedyForExpiry(facts);
       case NOT_YET_VALID -> "set the clocks of both machines by NTP";
       case OTHER_NETWORK -> FindingCode.NETWORK_OTHER.remedy();
-      case REVOKED, WRONG_USAGE, WEAK_KEY, BROKEN_CHAIN -> FindingCode.NETWORK_REFUSED.remedy();
+      case REVOKED ->
+          "the authority has revoked this node's certificate, or its issuer's; ask it for a new"
+              + " one, and put that into the file of Security.CertificatePath";
+      case WRONG_USAGE, WEAK_KEY, BROKEN_CHAIN ->
+          hasOwnAuthority
+              ? "ask your authority for a certificate without this fault, and put it into the file"
+                  + " of Security.CertificatePath"
+              : FindingCode.NETWORK_REFUSED.remedy();
     };
   }
 }

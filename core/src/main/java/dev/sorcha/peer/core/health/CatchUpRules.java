@@ -26,7 +26,13 @@ final class CatchUpRules {
   private CatchUpRules() {}
 
   static List<Finding> of(Facts facts) {
-    return Stream.of(progress(facts), unserved(facts), stale(facts), nearLimit(facts), lost(facts))
+    return Stream.of(
+            progress(facts),
+            unserved(facts),
+            stale(facts),
+            nearLimit(facts),
+            lost(facts),
+            incomplete(facts))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -74,6 +80,23 @@ final class CatchUpRules {
                         Text.count(status.unservedTotal(), "transaction"),
                         facts.names().label(worst.getKey()),
                         others == 0 ? "" : " and " + Text.count(others, "other peer"))));
+  }
+
+  private static Optional<Finding> incomplete(Facts facts) {
+    NodeStatus status = facts.status();
+    if (facts.gaps().acceptsIncompleteHistory() || status.catchingUp().backlog().isPresent()) {
+      return Optional.empty();
+    }
+    Optional<String> cause =
+        switch (status.history().phase()) {
+          case OFF, FETCHING, COMPLETE -> Optional.empty();
+          // A node without peers has other findings, unless it is the whole network.
+          case WAITING ->
+              Optional.of("no archive node has supplied the history")
+                  .filter(_ -> status.peers().stream().anyMatch(NodeStatus.PeerView::reachable));
+          case PARTIAL -> Optional.of("no peer has supplied all older transactions");
+        };
+    return cause.map(it -> new Finding(FindingCode.HISTORY_INCOMPLETE, it));
   }
 
   private static Optional<Finding> stale(Facts facts) {

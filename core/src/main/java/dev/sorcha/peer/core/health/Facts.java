@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.Loss;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
@@ -37,7 +38,8 @@ public record Facts(
     PeerNames names,
     Map<PeerId, String> carriers,
     List<Unread> unread,
-    Messages messages) {
+    Messages messages,
+    ValidationFacts validation) {
 
   public Facts {
     unread = List.copyOf(unread);
@@ -47,14 +49,12 @@ public record Facts(
    * The state of topics, tables and rejections.
    *
    * @param rejected the number of kept rejections, for each subscriber that has any
-   * @param unkept the number of rejected transactions for which there was no room
    * @param counted the rejections that subscribers chose to have only counted, the most first
    */
   public record Messages(
       TopicFacts topics,
       ValueFacts values,
       SortedMap<String, Integer> rejected,
-      int unkept,
       List<Counted> counted) {}
 
   /** The number of items of one origin that a subscriber has rejected without a copy. */
@@ -124,9 +124,18 @@ public record Facts(
    * @param possible the gaps in which transactions may be missing
    * @param cursorProblem why cursors had to be recovered since the start; otherwise empty
    * @param dismissed the losses of catching up that an operator has dealt with
+   * @param acceptsIncompleteHistory whether an operator has dismissed that finding
    */
   public record Gaps(
-      List<String> certain, List<String> possible, String cursorProblem, List<Loss> dismissed) {
+      List<String> certain,
+      List<String> possible,
+      String cursorProblem,
+      List<Loss> dismissed,
+      boolean acceptsIncompleteHistory) {
+    public Gaps(
+        List<String> certain, List<String> possible, String cursorProblem, List<Loss> dismissed) {
+      this(certain, possible, cursorProblem, dismissed, false);
+    }
 
     public Gaps {
       certain = List.copyOf(certain);
@@ -278,6 +287,7 @@ public record Facts(
       List<String> awaitedMembers,
       List<String> fileProblems,
       List<String> outdatedLists,
+      OwnAuthority ownAuthority,
       String fleeting,
       List<String> exposed,
       ClockFacts clock) {
@@ -286,6 +296,19 @@ public record Facts(
       fileProblems = List.copyOf(fileProblems);
       outdatedLists = List.copyOf(outdatedLists);
       exposed = List.copyOf(exposed);
+    }
+  }
+
+  /**
+   * What a node has from a company's own authority.
+   *
+   * @param certificateFile the file of its certificate; empty if it has none from there
+   * @param lists the revocation lists that it passes on, the newest first
+   */
+  public record OwnAuthority(
+      Optional<String> certificateFile, List<NodeSummary.RevocationList> lists) {
+    public OwnAuthority {
+      lists = List.copyOf(lists);
     }
   }
 
@@ -316,6 +339,7 @@ public record Facts(
    * @param passedOver ignored announcements and protocol violations in the last minute
    * @param oversized the newest announcement above this node's size limit
    * @param proxyProblem how this node's proxy has failed since the last successful dial, or empty
+   * @param failedDial the address and the failure of the last dial, or empty if that succeeded
    * @param tooOld the peers whose links this node has refused for their version in the last 15
    *     minutes, the latest last
    */
@@ -336,6 +360,7 @@ public record Facts(
       int passedOver,
       Optional<Oversized> oversized,
       String proxyProblem,
+      String failedDial,
       List<OldPeer> tooOld) {
 
     public Sightings {

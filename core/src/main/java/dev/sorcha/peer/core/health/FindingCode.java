@@ -74,9 +74,8 @@ public enum FindingCode {
       "An unused database holds transactions",
       "The node neither delivers nor sends them, and its backups lack them. Some may never have"
           + " reached a peer.",
-      "follow 'Unused database' in the runbook: open that database with a second node, 'import' its"
-          + " export here, and 'submit' here what is in its outbox and dead letters; delete the"
-          + " database only after this node has accepted all of those",
+      "run 'sorcha-peer rescue FILE', which imports them, submits the outbox and the dead letters"
+          + " again, and moves that database aside",
       List.of()),
   STORAGE_ELSEWHERE(
       "storage.elsewhere",
@@ -85,9 +84,9 @@ public enum FindingCode {
       "Database is not where the settings say",
       "After a restore or a change of PersistencePath, the node continues with the database that"
           + " it has. Nothing is lost.",
-      "set OfflineMode.PersistencePath to where the database is; or first rescue and remove any"
-          + " database at the place in the settings (see 'Unused database' in the runbook), then"
-          + " stop the node and move its database there with the files named after it",
+      "set OfflineMode.PersistencePath to where the database is; or first rescue any database at"
+          + " the place in the settings, then stop the node and move its database there with the"
+          + " files named after it",
       List.of()),
   STORAGE_DAMAGED(
       "storage.damaged",
@@ -115,6 +114,35 @@ public enum FindingCode {
       "The node works. It refuses submissions when the disk is almost full.",
       "free space on the disk of the data folder, or use a larger disk",
       List.of("disk.low")),
+  VALIDATOR_ABSENT(
+      "validator.absent",
+      Severity.CRITICAL,
+      Duration.ZERO,
+      "Validator is not working",
+      "For 10 seconds, no validator has called, or the oldest transaction has had no verdict. The"
+          + " node refuses submissions, and fetches neither transactions nor messages.",
+      "start the validator. If it runs, it hangs or fails: read its log, and restart it. The node"
+          + " then catches up by itself",
+      List.of("node.loop-silent")),
+  VALIDATOR_FAILED(
+      "validator.failed",
+      Severity.WARNING,
+      Duration.ZERO,
+      "Validator has failed on transactions",
+      "The node has not stored them, but keeps copies in the folder set-aside.",
+      "'sorcha-peer invalid' shows the errors; correct the validator, and run 'sorcha-peer invalid"
+          + " retry'",
+      List.of()),
+  VALIDATOR_DISAGREES(
+      "validator.disagrees",
+      Severity.WARNING,
+      Duration.ZERO,
+      "A member has sent invalid transactions",
+      "Within the last hour, this node's validator has rejected what a member had stored. That"
+          + " member has no validator, or one of the two is wrong.",
+      "'sorcha-peer invalid' shows the peers and reasons; if this node's validator was wrong,"
+          + " correct it, and run 'sorcha-peer invalid retry'",
+      List.of()),
   NODE_STARTING(
       "node.starting",
       Severity.INFO,
@@ -186,7 +214,7 @@ public enum FindingCode {
       "Peers refuse this node",
       "Peers do not accept this node's certificate or key. It cannot connect to them.",
       "give this node a certificate that its peers accept, by an invitation or in"
-          + " Security.CertificatePath; 'sorcha-peer network' shows the present one",
+          + " Security.CertificatePath; 'sorcha-peer cert show' shows the present one",
       List.of("network.removed", "clock.wrong")),
   PEER_TOO_OLD(
       "peer.too-old",
@@ -251,8 +279,8 @@ public enum FindingCode {
       "A member has several valid keys",
       "A restored or disconnected authority has changed a key that was already replaced. Peers"
           + " accept both new keys, and one may belong to somebody who has stolen the old one.",
-      "run 'sorcha-peer network remove NAME' on the authority, which ends all of these keys, and"
-          + " invite the rightful machine again",
+      "run 'sorcha-peer network invite --name NAME --replace' on the authority, which ends all of"
+          + " these keys, and join the rightful machine with that invitation",
       List.of()),
   BOOTSTRAP_FAILING(
       "bootstrap.failing",
@@ -514,7 +542,8 @@ public enum FindingCode {
       "Submissions that too few peers took",
       "They are kept with their reason. The node does not retry them by itself.",
       "'sorcha-peer dead' shows the reason of each; then 'sorcha-peer dead retry --all', or"
-          + " 'sorcha-peer dead export' and 'sorcha-peer dead discard --all'",
+          + " save the output of 'sorcha-peer dead export' in a file, and run"
+          + " 'sorcha-peer dead discard --all'",
       List.of()),
   SUBSCRIBER_SUSPENDED(
       "subscriber.suspended",
@@ -580,6 +609,16 @@ public enum FindingCode {
           + " other nodes.",
       "bring the member online, or raise Retention.Size and free disk space; if it is retired,"
           + " run 'sorcha-peer network remove NAME' on the authority",
+      List.of()),
+  HISTORY_INCOMPLETE(
+      "history.incomplete",
+      Severity.WARNING,
+      Duration.ofSeconds(10),
+      "The history is incomplete",
+      "The node is an archive or has History: full, but lacks older transactions, or no peer's log"
+          + " has shown that it has them all.",
+      "start or connect a complete archive node, or import an export of one. If the rest is gone"
+          + " for good, run 'sorcha-peer dismiss history.incomplete'",
       List.of()),
   HISTORY_LOST(
       "history.lost",
@@ -734,7 +773,8 @@ public enum FindingCode {
       "After a restore, on a replaced machine or without its values.db, this node's table may be"
           + " out of date. The node refuses changes and sends no repeats, so new sites may get"
           + " nothing. Readers keep their values.",
-      "connect the members that the finding names, or run 'sorcha-peer values replace TOPIC FILE'",
+      "connect the members that the finding names, or run 'sorcha-peer values replace TOPIC FILE',"
+          + " which overrides any newer values at every site",
       List.of()),
   VALUES_FAILING(
       "values.failing",
@@ -803,7 +843,7 @@ public enum FindingCode {
           + " key, so that members can renew. If the authority has moved, restart this node with"
           + " --bootstrap and the address of a working member. If the certificate is from your"
           + " own authority,"
-          + " replace the file in Security.CertificatePath and restart the node. If it is"
+          + " replace the file of Security.CertificatePath, which needs no restart. If it is"
           + " self-signed, restart the node",
       List.of("clock.wrong")),
   API_CERT_EXPIRING(
@@ -871,8 +911,8 @@ public enum FindingCode {
       "A revocation list is out of date",
       "The node still refuses the certificates in the list, but accepts any that were revoked"
           + " after it was issued.",
-      "put the authority's current list into Security.RevocationList, and check the job that"
-          + " fetches it",
+      "put the authority's current list into Security.RevocationList on any one node, and check the"
+          + " job that fetches it",
       List.of("clock.wrong")),
   SECURITY_FILE_UNREADABLE(
       "security.file-unreadable",
@@ -949,7 +989,7 @@ public enum FindingCode {
 
   /** The findings about past losses, which only an operator can know to be dealt with. */
   public static List<FindingCode> dismissible() {
-    return List.of(HISTORY_LOST, DELIVERY_GAP, DELIVERY_UNCERTAIN);
+    return List.of(HISTORY_LOST, HISTORY_INCOMPLETE, DELIVERY_GAP, DELIVERY_UNCERTAIN);
   }
 
   /** As in JSON, commands, alerts and runbooks. */

@@ -121,8 +121,10 @@ public final class MachineRules {
 
   private static Optional<Finding> refusing(Facts facts) {
     if (facts.storage().low()) {
-      return Optional.of(
-          new Finding(FindingCode.DISK_LOW, StorageRules.words(facts.storage().disk())));
+      Facts.Disk disk = facts.storage().disk();
+      String reserve =
+          disk.freeBytes() < disk.neededBytes() ? "" : ", plus room for the node's reserve file";
+      return Optional.of(new Finding(FindingCode.DISK_LOW, StorageRules.words(disk) + reserve));
     }
     return refusing(
         facts.machine().accepting(),
@@ -153,12 +155,33 @@ public final class MachineRules {
                       + when
                       + (problem.get().isEmpty()
                           ? ""
-                          : "; not renewed: " + Text.plain(problem.get()))));
+                          : "; not renewed: " + Text.plain(problem.get())),
+                  remedyForExpiry(facts)));
     }
     return left.compareTo(CERTIFICATE_WARNING) >= 0
         ? Optional.empty()
         : Optional.of(
-            new Finding(FindingCode.CERT_EXPIRING, "the certificate in node.crt " + when));
+            new Finding(
+                FindingCode.CERT_EXPIRING,
+                "the certificate in "
+                    + Text.plain(
+                        facts.machine().ownAuthority().certificateFile().orElse("node.crt"))
+                    + " "
+                    + when,
+                remedyForExpiry(facts)));
+  }
+
+  /** How to renew this node's certificate, which depends on who has issued it. */
+  static String remedyForExpiry(Facts facts) {
+    if (facts.machine().renewal().isPresent()) {
+      return "make sure that the authority is running and has its key, so that members can renew."
+          + " If the authority has moved, restart this node with --bootstrap and the address"
+          + " of a working member";
+    }
+    return facts.machine().ownAuthority().certificateFile().isPresent()
+        ? "have your authority certify the same key again, and replace the file of"
+            + " Security.CertificatePath; the running node then uses it"
+        : "restart the node, which issues itself a new certificate";
   }
 
   private static Optional<Finding> apiCertificate(Facts facts) {

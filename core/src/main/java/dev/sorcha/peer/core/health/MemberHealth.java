@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * One member of the network, as this node sees it.
@@ -40,6 +41,8 @@ public record MemberHealth(
     GONE,
     /** It said goodbye. */
     LEFT,
+    /** Its certificate is revoked, so it is no member any more. */
+    REVOKED,
     /** It was admitted, but this node has not heard of it since its own start. */
     UNVERIFIED;
 
@@ -78,6 +81,9 @@ public record MemberHealth(
               MemberProblemCode.GONE.problem(
                   "its link broke without a goodbye; no sign of life" + since));
       case LEFT -> problems.add(MemberProblemCode.LEFT.problem("stopped" + since));
+      case REVOKED ->
+          problems.add(
+              MemberProblemCode.REVOKED.problem("its authority has revoked its certificate"));
       case UNVERIFIED ->
           problems.add(
               MemberProblemCode.UNVERIFIED.problem(
@@ -129,6 +135,16 @@ public record MemberHealth(
         .orElse(Severity.WARNING);
   }
 
+  MemberHealth with(Problem further) {
+    return new MemberHealth(
+        id,
+        state,
+        silence,
+        summary,
+        Stream.concat(problems.stream(), Stream.of(further)).toList(),
+        isLeaf);
+  }
+
   public boolean isOnline() {
     return state == State.ONLINE;
   }
@@ -139,6 +155,7 @@ public record MemberHealth(
   OptionalLong reportedBehind() {
     if (!isOnline()
         || summary.isEmpty()
+        || reports(FindingCode.TRANSACTION_TOO_LARGE)
         || problems.stream().anyMatch(it -> OwnSummary.hidesLag(it.code()))) {
       return OptionalLong.empty();
     }

@@ -29,6 +29,12 @@ public enum MemberProblemCode {
       "Shut down",
       "The member was stopped cleanly.",
       "start it again; if it is retired, run 'sorcha-peer network remove NAME' on the authority"),
+  REVOKED(
+      "member.revoked",
+      Severity.INFO,
+      "Revoked",
+      "A revocation list has the member's certificate, so the other nodes refuse it.",
+      "nothing, unless it should return; it then needs a new certificate"),
   UNVERIFIED(
       "member.unverified",
       Severity.WARNING,
@@ -42,6 +48,13 @@ public enum MemberProblemCode {
       "The leaf is switched off or reaches no hub. Its hubs keep its messages, and report"
           + " history.retention-filling before they run out of space.",
       "if it should be online, start it, or run 'sorcha-peer health' there"),
+  ARCHIVE_DIFFERS(
+      "archive.differs",
+      Severity.WARNING,
+      "The archive lacks transactions",
+      "Another archive has transactions that this one lacks, although neither has stored any for 30"
+          + " seconds.",
+      "run 'sorcha-peer health' on that member, and import an export of the other archive there"),
   SUBSCRIBER_STUCK(
       "subscriber.stuck",
       Severity.WARNING,
@@ -87,6 +100,13 @@ public enum MemberProblemCode {
 
   public String remedy() {
     return remedy;
+  }
+
+  /** The remedy in a network that has no member list from which to remove somebody. */
+  public String remedyWithoutMemberList() {
+    return this == GONE || this == LEFT
+        ? "start it again; to forget it instead, run 'sorcha-peer peers rm ID'"
+        : remedy;
   }
 
   MemberHealth.Problem problem(String detail) {

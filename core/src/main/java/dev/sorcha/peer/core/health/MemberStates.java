@@ -45,6 +45,11 @@ final class MemberStates {
   /** The peers that members with a fresh summary are linked to. */
   private final Set<Integer> linked = new LinkedHashSet<>();
 
+  /**
+   * The peers that those members know as revoked. This node may never have seen their certificates.
+   */
+  private final Set<Integer> reportedRevoked = new LinkedHashSet<>();
+
   MemberStates(
       NodeStatus status, Report.Summaries held, Collection<PeerId> admittedLeaves, Instant now) {
     this.self = status.self();
@@ -64,6 +69,7 @@ final class MemberStates {
       summaries.put(aged.shared().id(), aged);
       if (isFresh(aged) && !aged.shared().leaving() && !isOtherLeaf(aged.shared().id())) {
         linked.addAll(aged.shared().links());
+        reportedRevoked.addAll(aged.shared().summary().revocations().peers());
       }
     }
   }
@@ -86,7 +92,17 @@ final class MemberStates {
     if (admitted.isEmpty() || leaves.contains(self)) {
       ids.addAll(absent.keySet());
     }
-    return ids.stream().map(this::member).toList();
+    return ids.stream().map(this::member).map(it -> isRevoked(it) ? revoked(it) : it).toList();
+  }
+
+  private boolean isRevoked(MemberHealth member) {
+    NodeStatus.Absent absence = absent.get(member.id());
+    return (absence != null && absence.presence() == Presence.REVOKED)
+        || (!member.isOnline() && reportedRevoked.contains(SharedSummary.linkTo(member.id())));
+  }
+
+  private MemberHealth revoked(MemberHealth member) {
+    return MemberHealth.of(member.id(), State.REVOKED, member.silence(), Optional.empty(), sharing);
   }
 
   private MemberHealth member(PeerId id) {

@@ -25,9 +25,9 @@ import java.util.Set;
  * The whole network as one node sees it. The dashboard and the command both show this.
  *
  * @param members those that need attention first, and otherwise in the order of their names
- * @param groups for each member, 0 if it is online or a leaf. Members that were linked to each
- *     other and fell silent together share a higher number: they are probably the other side of a
- *     partition
+ * @param groups for each member, 0 if it is online, revoked or a leaf. Members that were linked to
+ *     each other and fell silent together share a higher number: they are probably the other side
+ *     of a partition
  */
 public record NetworkOverview(List<MemberHealth> members, List<Link> links, List<Integer> groups) {
 
@@ -45,7 +45,7 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
 
   public enum LinkState {
     UP,
-    /** One end is not online. */
+    /** One end is not online, or this node is one end and has lost the link. */
     BROKEN,
     /** Neither end is online, and the link is the last one that they reported. */
     UNKNOWN;
@@ -70,20 +70,33 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
       PeerNames names,
       Instant now) {
     List<MemberHealth> members =
-        new MemberStates(status, summaries, leaves, now)
-            .all(admitted).stream()
-                .sorted(
-                    Comparator.comparing(
-                            (MemberHealth member) -> member.severity().orElse(Severity.INFO))
-                        .reversed()
-                        .thenComparing(member -> names.text(member.id()))
-                        .thenComparing(MemberHealth::id))
-                .toList();
-    List<Link> links = links(members);
+        ArchiveAgreement.withProblems(
+                new MemberStates(status, summaries, leaves, now).all(admitted))
+            .stream()
+            .sorted(
+                Comparator.comparing(
+                        (MemberHealth member) -> member.severity().orElse(Severity.INFO))
+                    .reversed()
+                    .thenComparing(member -> names.text(member.id()))
+                    .thenComparing(MemberHealth::id))
+            .toList();
+    List<Link> links = links(members, status);
     return new NetworkOverview(members, links, groups(members, links));
   }
 
-  private static List<Link> links(List<MemberHealth> members) {
+  /** The same for a node that was removed. Nobody answers it, which says nothing about them. */
+  public NetworkOverview ofRemoved(PeerId self) {
+    List<MemberHealth> own = members.stream().filter(it -> it.id().equals(self)).toList();
+    return new NetworkOverview(own, List.of(), List.of(0));
+  }
+
+  private static List<Link> links(List<MemberHealth> members, NodeStatus status) {
+    // A summary can be seconds old, but this node knows at once that a link of its own has ended.
+    Set<PeerId> unlinked = new LinkedHashSet<>();
+    status.network().absent().forEach(peer -> unlinked.add(peer.info().id()));
+    members.stream().filter(MemberHealth::isLeaf).forEach(leaf -> unlinked.add(leaf.id()));
+    status.leaves().forEach(unlinked::remove);
+    unlinked.remove(status.self());
     Map<Integer, Integer> indexes = new LinkedHashMap<>();
     for (int i = 0; i < members.size(); i++) {
       indexes.put(SharedSummary.linkTo(members.get(i).id()), i);
@@ -93,7 +106,11 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
       for (int peer : members.get(one).links()) {
         Integer other = indexes.get(peer);
         if (other != null && other != one) {
-          LinkState state = state(members.get(one), members.get(other));
+          List<PeerId> ends = List.of(members.get(one).id(), members.get(other).id());
+          LinkState state =
+              ends.contains(status.self()) && ends.stream().anyMatch(unlinked::contains)
+                  ? LinkState.BROKEN
+                  : state(members.get(one), members.get(other));
           links.add(new Link(Math.min(one, other), Math.max(one, other), state));
         }
       }
@@ -120,7 +137,11 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
     int[] groups = new int[members.size()];
     int last = 0;
     for (int first = 0; first < groups.length; first++) {
-      if (!members.get(first).isOnline() && !members.get(first).isLeaf() && groups[first] == 0) {
+      MemberHealth head = members.get(first);
+      if (!head.isOnline()
+          && !head.isLeaf()
+          && head.state() != State.REVOKED
+          && groups[first] == 0) {
         last++;
         ArrayDeque<Integer> open = new ArrayDeque<>(List.of(first));
         while (!open.isEmpty()) {
@@ -224,7 +245,7 @@ public record NetworkOverview(List<MemberHealth> members, List<Link> links, List
   public String headline() {
     List<MemberHealth> leaves = members.stream().filter(MemberHealth::isLeaf).toList();
     if (leaves.isEmpty()) {
-      return headlineOf(members);
+      return headlineOf(members.stream().filter(it -> it.state() != State.REVOKED).toList());
     }
     List<MemberHealth> others = withoutLeaves();
     long troubled = leaves.stream().filter(MemberHealth::needsAttention).count();

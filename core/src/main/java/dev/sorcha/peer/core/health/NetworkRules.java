@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Findings about peers, discovery and the node's own address. */
@@ -32,7 +34,7 @@ final class NetworkRules {
 
   /**
    * In larger networks, peers come and go all the time. Up to this size, a node links to all peers
-   * (docs/adr/0035).
+   * (design/adr/0035).
    */
   private static final int SMALL_NETWORK = 60;
 
@@ -51,6 +53,10 @@ final class NetworkRules {
           + " join' there with an invitation for a new name; then start it. It keeps its"
           + " transactions. A node with Security.AuthorityKey needs its own NodeId instead of the"
           + " invitation";
+
+  /** A failed dial's address, and an HTTP status with which no node answers a dial. */
+  private static final Pattern WEB_SERVER =
+      Pattern.compile("^(\\S+), .*?\\bHTTP(?: status code|/1\\.[01])? (30\\d|40[45]|50[24])\\b");
 
   private NetworkRules() {}
 
@@ -93,14 +99,51 @@ final class NetworkRules {
   private static Optional<Finding> state(Facts facts) {
     NodeStatus status = facts.status();
     return switch (status.state()) {
-      case OFFLINE ->
-          Optional.of(
-              withProxyProblem(
-                  facts, FindingCode.NET_OFFLINE, status.reason() + linkedLeaves(status)));
+      case OFFLINE -> Optional.of(offline(facts));
       case DEGRADED -> Optional.of(new Finding(FindingCode.NET_DEGRADED, status.reason()));
       case STANDALONE -> Optional.of(standalone(facts));
       case ONLINE -> Optional.empty();
     };
+  }
+
+  private static Finding offline(Facts facts) {
+    NodeStatus status = facts.status();
+    String cause = status.reason() + linkedLeaves(status);
+    List<Absent> missing =
+        status.network().absent().stream().filter(it -> it.presence() != Presence.REVOKED).toList();
+    List<PeerId> left =
+        missing.stream()
+            .filter(peer -> peer.presence() == Presence.LEFT)
+            .map(peer -> peer.info().id())
+            .toList();
+    boolean haveAllLeft =
+        left.size() == missing.size()
+            && status.peers().stream().allMatch(peer -> left.contains(peer.info().id()));
+    // Linked leaves show that this machine's network works, and goodbyes explain the silence.
+    boolean isFaultElsewhere = !missing.isEmpty() && (haveAllLeft || !status.leaves().isEmpty());
+    return proxyProblem(facts, FindingCode.NET_OFFLINE, cause)
+        .orElseGet(() ->
+            new Finding(
+                FindingCode.NET_OFFLINE,
+                cause,
+                isFaultElsewhere
+                    ? remedyForMissing(facts, missing)
+                    : FindingCode.NET_OFFLINE.remedy()));
+  }
+
+  private static String remedyForMissing(Facts facts, List<Absent> missing) {
+    PeerId peer = missing.getFirst().info().id();
+    String start =
+        "start "
+            + facts.names().label(peer)
+            + (missing.size() > 1 ? " or another peer" : "")
+            + " again, or check its connection";
+    return isAuthority(facts, peer) ? start : start + "; " + howToForget(facts, peer);
+  }
+
+  private static boolean isAuthority(Facts facts, PeerId peer) {
+    return facts.membership().flatMap(MembershipFacts::authority).stream()
+        .anyMatch(authority -> authority.id().equals(peer));
   }
 
   private static Optional<Finding> noFreeLink(NodeStatus status) {
@@ -139,16 +182,17 @@ final class NetworkRules {
             "start a second full member, or " + invite);
   }
 
-  /** A finding about failed dials, which names the proxy if that is why they fail. */
-  private static Finding withProxyProblem(Facts facts, FindingCode code, String cause) {
+  /** A finding about failed dials, if the proxy is why they fail. */
+  private static Optional<Finding> proxyProblem(Facts facts, FindingCode code, String cause) {
     String problem = facts.sightings().proxyProblem();
     return problem.isEmpty()
-        ? new Finding(code, cause)
-        : new Finding(
-            code,
-            cause + "; " + Text.plain(problem),
-            "check that the proxy runs and allows the connection; if its address, user name or"
-                + " password in HTTPS_PROXY is wrong, correct it and restart this node");
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                code,
+                cause + "; " + Text.plain(problem),
+                "check that the proxy runs and allows the connection; if its address, user name or"
+                    + " password in HTTPS_PROXY is wrong, correct it and restart this node"));
   }
 
   private static Optional<Finding> connecting(Facts facts) {
@@ -202,11 +246,9 @@ final class NetworkRules {
 
   private static Optional<Finding> gone(Facts facts) {
     // A missing authority has a finding of its own, because forgetting it would not help.
-    Optional<PeerId> authority =
-        facts.membership().flatMap(MembershipFacts::authority).map(MembershipFacts.Authority::id);
     List<Absent> gone =
         gone(facts.status()).stream()
-            .filter(peer -> !authority.equals(Optional.of(peer.info().id())))
+            .filter(peer -> !isAuthority(facts, peer.info().id()))
             .toList();
     if (gone.isEmpty() || facts.status().peers().size() + gone.size() > SMALL_NETWORK) {
       return Optional.empty();
@@ -225,19 +267,18 @@ final class NetworkRules {
         new Finding(
             FindingCode.PEER_GONE,
             "no contact with " + named + (others > 0 ? ", and " + Text.count(others, "other") : ""),
-            remedyForGone(facts, gone.getFirst().info().id())));
+            "restart it; " + howToForget(facts, gone.getFirst().info().id())));
   }
 
-  private static String remedyForGone(Facts facts, PeerId peer) {
+  private static String howToForget(Facts facts, PeerId peer) {
     return facts
         .membership()
         .flatMap(membership -> membership.argument(peer))
         .map(member ->
-            "restart it; if it is lost for good, run 'sorcha-peer network remove "
+            "if it is lost for good, run 'sorcha-peer network remove "
                 + member
                 + "' on the authority")
-        .orElse(
-            "restart it; to forget it instead, run 'sorcha-peer peers rm " + peer.shortHex() + "'");
+        .orElse("to forget it instead, run 'sorcha-peer peers rm " + peer.shortHex() + "'");
   }
 
   private static List<Absent> gone(NodeStatus status) {
@@ -319,16 +360,32 @@ final class NetworkRules {
         || !(alone || status.reachable() > 0)) {
       return Optional.empty();
     }
-    return Optional.of(
-        withProxyProblem(
-            facts,
-            FindingCode.BOOTSTRAP_FAILING,
-            (configured == 1
-                    ? "the only bootstrap node does not answer"
-                    : "none of " + configured + " bootstrap nodes answers")
-                + (alone
-                    ? ", and no other peer is known"
-                    : "; " + Text.count(status.reachable(), "other peer") + " can be reached")));
+    String cause =
+        (configured == 1
+                ? "the only bootstrap node does not answer"
+                : "none of " + configured + " bootstrap nodes answers")
+            + (alone
+                ? ", and no other peer is known"
+                : "; " + Text.count(status.reachable(), "other peer") + " can be reached");
+    // A node with other peers dials those too.
+    String failedDial = alone ? facts.sightings().failedDial() : "";
+    return proxyProblem(facts, FindingCode.BOOTSTRAP_FAILING, cause)
+        .or(() -> Optional.of(withFailedDial(cause, failedDial)));
+  }
+
+  private static Finding withFailedDial(String cause, String failedDial) {
+    Matcher web = WEB_SERVER.matcher(failedDial);
+    if (web.find()) {
+      return new Finding(
+          FindingCode.BOOTSTRAP_FAILING,
+          "%s; a web server at %s answered with status %s"
+              .formatted(cause, Text.plain(web.group(1)), web.group(2)),
+          "check the address. If the node is behind that server, let the server pass TCP through"
+              + " without ending TLS, or give the node a wss:// address");
+    }
+    return new Finding(
+        FindingCode.BOOTSTRAP_FAILING,
+        cause + (failedDial.isEmpty() ? "" : "; the last dial was to " + Text.plain(failedDial)));
   }
 
   /** Whether the finding about gone peers already covers every bootstrap node. */

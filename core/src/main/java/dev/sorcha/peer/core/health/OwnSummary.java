@@ -34,6 +34,7 @@ public final class OwnSummary {
           FindingCode.STORAGE_FAILED,
           FindingCode.STORAGE_DISPLACED,
           FindingCode.STORAGE_STOPPED,
+          FindingCode.VALIDATOR_ABSENT,
           FindingCode.HUBS_STALE);
 
   private OwnSummary() {}
@@ -50,6 +51,7 @@ public final class OwnSummary {
       Facts facts,
       HealthVerdict verdict,
       int sizeLimit,
+      Optional<NodeSummary.ArchiveContents> contents,
       long sentBytes,
       long receivedBytes) {
     NodeStatus status = facts.status();
@@ -76,14 +78,22 @@ public final class OwnSummary {
             status.history().remaining(),
             Optional.of(traffic(facts, sentBytes, receivedBytes))),
         lags(facts),
-        sizeLimit);
+        sizeLimit,
+        contents,
+        new NodeSummary.Revocations(
+            facts.machine().ownAuthority().lists(),
+            status.network().absent().stream()
+                .filter(peer -> peer.presence() == NodeStatus.Presence.REVOKED)
+                .map(peer -> SharedSummary.linkTo(peer.info().id()))
+                .toList()),
+        NodeSummary.Tables.UNKNOWN);
   }
 
   /**
    * What only leaves have is no lag of their hub. They report it as their outboxes, of which the
    * hub sees only a window.
    */
-  private static long behind(NodeStatus status) {
+  static long behind(NodeStatus status) {
     NodeStatus.CatchingUp catchingUp = status.catchingUp();
     return Math.max(
             status.pulling() - catchingUp.pullingFromLeaves(),

@@ -15,6 +15,7 @@ public final class Rules {
     found.addAll(NetworkRules.of(facts));
     found.addAll(MembershipRules.of(facts));
     found.addAll(TransactionRules.of(facts));
+    found.addAll(ValidationRules.of(facts.validation(), facts.names()));
     found.addAll(TopicRules.of(facts));
     found.addAll(
         ValueRules.of(facts.messages().values(), CatchUpRules.progress(facts).isPresent()));

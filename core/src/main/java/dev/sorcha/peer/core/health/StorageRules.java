@@ -41,7 +41,10 @@ final class StorageRules {
           new Finding(
               FindingCode.STORAGE_UNUSED,
               "the node uses %s, but there are also transactions in %s"
-                  .formatted(databases.used(), String.join(" and ", databases.unused()))));
+                  .formatted(databases.used(), String.join(" and ", databases.unused())),
+              FindingCode.STORAGE_UNUSED
+                  .remedy()
+                  .replace("FILE", argument(databases.unused().getFirst()))));
     }
     if (!databases.used().equals(databases.configured())) {
       found.add(
@@ -85,5 +88,10 @@ final class StorageRules {
         + " MB, "
         + disk.neededBytes() / MB
         + " MB needed";
+  }
+
+  /** A path that a shell would change is left to the operator. */
+  private static String argument(String path) {
+    return path.matches("[\\w./-]+") ? path : "FILE";
   }
 }

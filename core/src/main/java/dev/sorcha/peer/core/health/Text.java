@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.health;
 
+import dev.sorcha.peer.core.model.PrintableText;
 import java.time.Duration;
 
 /** Formats figures and untrusted text for findings. */
@@ -42,11 +43,7 @@ final class Text {
   /** Sanitises untrusted text: replaces non-printable characters by {@code ?} and truncates it. */
   static String plain(String detail) {
     String text = Wording.of(detail);
-    StringBuilder out = new StringBuilder();
-    for (int i = 0; i < text.length() && i < MAX_LENGTH; i++) {
-      char c = text.charAt(i);
-      out.append(c < ' ' || c > '~' ? '?' : c);
-    }
-    return text.length() > MAX_LENGTH ? out.append("...").toString() : out.toString();
+    boolean isCut = text.codePointCount(0, text.length()) > MAX_LENGTH;
+    return PrintableText.of(text, MAX_LENGTH) + (isCut ? "..." : "");
   }
 }

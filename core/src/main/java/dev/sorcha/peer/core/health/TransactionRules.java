@@ -110,10 +110,6 @@ public final class TransactionRules {
     if (counts.size() > 1) {
       causes.add(counts.size() + " subscribers have rejections");
     }
-    if (messages.unkept() > 0) {
-      String unkept = Text.count(messages.unkept(), "rejected transaction");
-      causes.add("the limit is reached, so " + unkept + " could not be kept");
-    }
     return causes.isEmpty()
         ? Optional.empty()
         : Optional.of(new Finding(FindingCode.SUBSCRIBER_REJECTIONS, String.join("; ", causes)));

@@ -53,6 +53,11 @@ public final class Cursors {
    */
   private final LinkedHashMap<Loss, Instant> firstHeardAt = new LinkedHashMap<>();
 
+  /**
+   * The cursors that {@link #readAgain} has given up, until a read reaches the end of their log.
+   */
+  private final LinkedHashMap<PeerId, Cursor> rewound = new LinkedHashMap<>();
+
   /** The limit for each table of cursors; at most {@link CatchUpState#MAX_ROWS}. */
   private int maxRows = MAX_OUTSIDER_ROWS;
 
@@ -264,7 +269,7 @@ public final class Cursors {
         (config.wantsFullHistory() || lacksWantedHistory())
             ? before.filter(this::hasPassedTheJoin).isEmpty()
             : before.isEmpty() && state.times().firstStartTime().isAfter(offered.asOf());
-    if (mustRead || state.searches().hasLoss()) {
+    if (mustRead || rewound.containsKey(log) || state.searches().hasLoss()) {
       vouch(log, offered);
       return false;
     }
@@ -335,6 +340,31 @@ public final class Cursors {
         hub,
         (_, it) ->
             new Cursor(LogPosition.NONE, 0, 0, it.ownPosition(), OptionalInstant.NONE, true));
+  }
+
+  /** The next read of a log starts at its beginning. The cursor still shows what is no gap. */
+  public void readAgain(PeerId log) {
+    for (PeerId key : keysOf(log).toList()) {
+      of(key)
+          .ifPresent(was -> {
+            putVouched(
+                key,
+                Optional.ofNullable(vouched.get(key)).filter(it -> it.supersedes(was)).orElse(was));
+            putRow(rewound, key, was, maxRows);
+            own.remove(key);
+            state.saveIf(true);
+          });
+    }
+  }
+
+  /** Whether a log is being read again, and an earlier read has accounted for this range. */
+  public boolean isReadAgain(SkippedRange range) {
+    Cursor was = rewound.get(range.log());
+    return was != null && GapRule.covers(was, range);
+  }
+
+  public void onReadToEnd(PeerId log) {
+    rewound.remove(log);
   }
 
   /** Continues the log of a member that has changed its key where this node had left it. */

@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.history;
 
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
+import dev.sorcha.peer.core.boundary.CatchUpState.HistoryRead;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.IdHolds;
@@ -49,6 +50,8 @@ public final class HistoryState {
   /** What the store has measured at the last save. */
   private LogMemory memory = LogMemory.EMPTY;
 
+  private HistoryRead historyRead = HistoryRead.NONE;
+
   private CatchUpState saved = CatchUpState.NONE;
   private Optional<CatchUpState> saving = Optional.empty();
   private OptionalInstant nextSave = OptionalInstant.NONE;
@@ -77,6 +80,7 @@ public final class HistoryState {
   public void onStarted(StoredState.History stored, Instant now) {
     saved = stored.catchUp().orElseGet(() -> CatchUpState.initial(now));
     memory = stored.memory();
+    historyRead = config.wantsFullHistory() ? saved.historyRead() : HistoryRead.NONE;
     cursors.onStarted(saved);
     holds.onStarted(saved);
     hubs.onStarted(saved.hubs());
@@ -138,6 +142,31 @@ public final class HistoryState {
     return saved;
   }
 
+  public HistoryRead historyRead() {
+    return historyRead;
+  }
+
+  /** Whether this node wants every transaction that the network has ever had, and has got it. */
+  public boolean hasFullHistory() {
+    return hasHadFullHistory()
+        && memory.pruned() != LogMemory.Pruned.BODIES
+        && losses.all().isEmpty()
+        && unserved.outstanding().isEmpty();
+  }
+
+  /** The same apart from what it knows to be missing. */
+  public boolean hasHadFullHistory() {
+    return switch (historyRead) {
+      case NONE, RESTORED -> false;
+      case CAUGHT_UP ->
+          memory.pruned() != LogMemory.Pruned.IDS
+              // What a leaf has passed over is usually in the topics of others.
+              && (hubs.isLeaf()
+                  || !(times.completeSince().isPresent() || cursors.hasPassedOverAny()));
+      case WHOLE_LOG -> true;
+    };
+  }
+
   /** The saved position in a peer's log, or none. */
   public LogPosition savedAt(PeerId peer) {
     Cursor cursor = saved.cursors().get(peer);
@@ -167,6 +196,13 @@ public final class HistoryState {
     holds.release(peer);
     // Other neighbours may still list the IDs that its backlog has displaced.
     backlogs.onPassed(peer, memory);
+  }
+
+  public void onHistoryRead(HistoryRead reached) {
+    if (reached.compareTo(historyRead) > 0) {
+      historyRead = reached;
+      isDirty = true;
+    }
   }
 
   /** This node has everything that a neighbour had at a time. */
@@ -234,6 +270,8 @@ public final class HistoryState {
 
   /** Saves the changes, if there are any and it is time. */
   public void save(Instant now, Effects out) {
+    // Only a save shows whether an archive has got its pruned bodies back.
+    isDirty |= memory.pruned() == LogMemory.Pruned.BODIES;
     if (isDirty && saving.isEmpty() && !nextSave.isAfter(now)) {
       CatchUpState state =
           new CatchUpState(
@@ -251,7 +289,8 @@ public final class HistoryState {
               times.hasCaughtUp(),
               idHolds(),
               unserved.outstanding(),
-              hubs.state());
+              hubs.state(),
+              historyRead);
       ownEnds.put(now, memory.end());
       if (ownEnds.size() > MAX_OWN_ENDS) {
         ownEnds.pollFirstEntry();

@@ -44,10 +44,10 @@
  *   <li>A node's pages pass its losses on, and its cursors say what it has passed over.
  *   <li>Dates choose what a node fetches. Once a full member has caught up, no date excuses a gap.
  *   <li>A reader asks for nothing older than the IDs that it remembers, which it would deliver
- *       again.
+ *       again. An archive has no such limit, because it wants back what it had pruned.
  * </ul>
  *
- * <p>docs/adr/0057 gives the reasons.
+ * <p>design/adr/0057 gives the reasons.
  *
  * <p>This package has what survives a restart, in {@link
  * dev.sorcha.peer.core.history.HistoryState}. {@code reading} and {@code serving} use it, and it

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The fallback chain of transports to a peer: a stream, unary calls, a link over REST, and plain
- * REST (docs/adr/0019).
+ * REST (design/adr/0019).
  *
  * <p>A dial begins at the last working transport, or at the preferred one, and goes down as long as
  * a lower transport may help. The ladder remembers the transport that works. It tries better ones
@@ -133,15 +133,18 @@ public final class Ladder {
     return continues;
   }
 
+  /** Whether no other transport can help. Joining and renewal follow the same rule. */
+  public static boolean isFinal(DialStage stage, Failure failure) {
+    return switch (failure.kind()) {
+      case IDENTITY, EXCLUDED, TLS, PROXY, BUSY -> true;
+      case UNREACHABLE, NOT_LISTENING, TIMED_OUT, REFUSED, UNIMPLEMENTED, MALFORMED ->
+          stage == DialStage.CONNECT;
+    };
+  }
+
   private boolean mayHelp(DialStep next, Climb climb, DialStage stage, Failure failure) {
-    boolean isFinal =
-        switch (failure.kind()) {
-          case IDENTITY, EXCLUDED, TLS, PROXY, BUSY -> true;
-          case UNREACHABLE, NOT_LISTENING, TIMED_OUT, REFUSED, UNIMPLEMENTED, MALFORMED ->
-              stage == DialStage.CONNECT;
-        };
     boolean isCutOfKnownLink = Climb.mayBeTransient(failure) && sendsHellos(climb);
-    return !isFinal
+    return !isFinal(stage, failure)
         && switch (next) {
           case STREAM, UPGRADE -> true;
           // Unary calls need the same handshake. They also need a call back, so a cut must not

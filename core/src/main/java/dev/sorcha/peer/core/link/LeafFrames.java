@@ -90,12 +90,13 @@ public final class LeafFrames {
       case Frame.History.Hints hints ->
           hints.forCustody().isEmpty() ? Sender.HUB : leafIf(hints.entries().isEmpty());
 
+      // TraceQuestions keeps questions and answers within a leaf's topics.
+      case Frame.Trace.Ask _, Frame.Trace.Told _ -> Sender.BOTH;
+
       // These would name or carry transactions regardless of their topics.
       case Frame.Credit _,
           Frame.Push _,
           Frame.History.Cursors _,
-          Frame.Trace.Ask _,
-          Frame.Trace.Told _,
           Frame.Recon.Open _,
           Frame.Recon.Symbols _,
           Frame.Recon.More _,

@@ -8,9 +8,9 @@ import java.time.Duration;
  * Limits of the links.
  *
  * @param linkAllUpTo number of known peers up to which a node links to all of them at once; default
- *     24 (docs/adr/0022)
+ *     24 (design/adr/0022)
  * @param linkAllAtRestUpTo the same limit once no new peer has appeared for {@code growthPause};
- *     default 60, which fits into {@code maxInbound} (docs/adr/0035)
+ *     default 60, which fits into {@code maxInbound} (design/adr/0035)
  * @param growthPause time without new peers after which a network counts as complete; default 3 s,
  *     a guess: 100 nodes that start on two processors pass 60 without such a pause
  * @param outbound links that this node dials in a larger network; default 8

@@ -8,7 +8,7 @@ import java.time.Instant;
 
 /**
  * Decides whether a node links to all known peers (full mesh), and which of two nodes dials the
- * other (docs/adr/0035).
+ * other (design/adr/0035).
  *
  * <pre>
  *   a further peer is known ──rest──► smaller ids are left to dial us, we dial the others ──courtesy──► all are dialled

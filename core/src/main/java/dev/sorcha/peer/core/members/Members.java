@@ -1,7 +1,5 @@
 package dev.sorcha.peer.core.members;
 
-import dev.sorcha.peer.core.boundary.Effects;
-import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.model.LeafRights;
@@ -16,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Removed members and the certificates of connected ones. */
@@ -43,6 +42,9 @@ public final class Members {
   /** Further keys of removed members, which no removal names. */
   private final LinkedHashSet<PeerId> covered = new LinkedHashSet<>();
 
+  /** Keys that a company's own authority has revoked. A new certificate can admit them again. */
+  private final LinkedHashSet<PeerId> revoked = new LinkedHashSet<>();
+
   /** Keys that have shown a leaf's certificate. They stay leaves when it is no longer accepted. */
   private final LinkedHashSet<PeerId> certifiedLeaves = new LinkedHashSet<>();
 
@@ -59,9 +61,17 @@ public final class Members {
     this.self = self;
   }
 
-  /** Whether the authority removed this peer. */
+  /** Whether the authority removed this peer, or revoked its certificate. */
   public boolean isRemoved(PeerId peer) {
-    return removed.containsKey(peer) || covered.contains(peer);
+    return removed.containsKey(peer) || covered.contains(peer) || revoked.contains(peer);
+  }
+
+  /** Replaces the revoked keys, and returns the earlier ones. */
+  Set<PeerId> replaceRevoked(Set<PeerId> keys) {
+    Set<PeerId> before = new LinkedHashSet<>(revoked);
+    revoked.clear();
+    revoked.addAll(keys);
+    return before;
   }
 
   /** The keys that this key has replaced, directly or through others. */
@@ -112,6 +122,14 @@ public final class Members {
   /** False for a leaf that is not known to have the right to a topic. */
   public boolean mayReceive(PeerId peer, String topic) {
     return !isLeaf(peer) || rightsOf(peer).orElse(LeafRights.NONE).mayReceive(topic);
+  }
+
+  /** The present leaves that may receive a topic; none if this node is a leaf itself. */
+  public List<Roster.Member> leavesReceiving(String topic) {
+    return withLeaves.filter(_ -> ownGrants.isEmpty()).stream()
+        .flatMap(roster -> roster.members().stream())
+        .filter(it -> it.isLeaf() && !it.isRemoved() && mayReceive(it.key(), topic))
+        .toList();
   }
 
   /** The statements about this node's rights, if it is a leaf. */
@@ -224,7 +242,7 @@ public final class Members {
    *
    * @return those of keys that were not removed before
    */
-  public List<Removal> onRemovals(List<Removal> told, Effects out) {
+  public List<Removal> onRemovals(List<Removal> told) {
     List<Removal> fresh = new ArrayList<>();
     for (Removal removal : told) {
       if (!removed.containsKey(removal.peer()) && keep(removal)) {
@@ -232,7 +250,7 @@ public final class Members {
       }
     }
     fresh.removeIf(removal -> covered.contains(removal.peer()));
-    return published(fresh, out);
+    return fresh;
   }
 
   /**
@@ -241,7 +259,7 @@ public final class Members {
    * @param keys each key with the removal of its member
    * @return for each key that was not removed before, that removal as if it named the key
    */
-  public List<Removal> onCovered(Map<PeerId, Removal> keys, Effects out) {
+  public List<Removal> onCovered(Map<PeerId, Removal> keys) {
     List<Removal> fresh = new ArrayList<>();
     keys.forEach((key, by) -> {
       if (!isRemoved(key)) {
@@ -250,14 +268,7 @@ public final class Members {
     });
     covered.clear();
     covered.addAll(keys.keySet());
-    return published(fresh, out);
-  }
-
-  private List<Removal> published(List<Removal> removals, Effects out) {
-    for (Removal removal : removals) {
-      out.publish(new NodeEvent.MemberRemoved(removal, removal.peer().equals(self)));
-    }
-    return removals;
+    return fresh;
   }
 
   /** Adds a removal. Returns false for one that is older than all of a full set. */

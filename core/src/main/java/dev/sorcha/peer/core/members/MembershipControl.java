@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.CloseReason;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.boundary.Response;
@@ -15,8 +16,10 @@ import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Applies the certificates and statements of a private network to the connections of this node. */
 public final class MembershipControl {
@@ -37,6 +40,12 @@ public final class MembershipControl {
      * @param successor its present key, if it has only changed keys
      */
     void onRemoved(PeerId peer, Optional<PeerId> successor, Instant now, Effects out);
+
+    /** The same for a member whose certificate is revoked. It stays listed as such. */
+    void onRevoked(PeerId peer, Instant now, Effects out);
+
+    /** A member is no longer revoked. */
+    void onReinstated(PeerId peer);
 
     /** Closes every connection of this node for good. */
     void retire(String reason, Instant now, Effects out);
@@ -69,6 +78,17 @@ public final class MembershipControl {
     if (!vouched.left().isPositive()) {
       cutOff(vouched.peer(), "its certificate is no longer accepted", now, out);
     }
+  }
+
+  /** Learns which keys are revoked. This node learns of its own revocation from its peers. */
+  public void onRevoked(List<PeerId> peers, Instant now, Effects out) {
+    Set<PeerId> keys = new LinkedHashSet<>(peers);
+    keys.remove(self);
+    Set<PeerId> before = members.replaceRevoked(keys);
+    before.stream().filter(it -> !keys.contains(it)).forEach(connections::onReinstated);
+    keys.stream()
+        .filter(it -> !before.contains(it))
+        .forEach(it -> connections.onRevoked(it, now, out));
   }
 
   /** The newest keys of the present full members; none if the network has never had a leaf. */
@@ -146,13 +166,13 @@ public final class MembershipControl {
   /** A peer without a stream compares its statements with ours. */
   public Response.Statements onCalled(
       PeerId from, Request.Statements call, Instant now, Effects out) {
-    onStatements(StatementPage.of(call.offered()), Optional.of(from), now, out);
+    onStatements(StatementPage.of(call.offered()), Optional.of(from), true, now, out);
     return members.isPresent(from) ? replication.onCalled(call) : Response.Statements.none(call);
   }
 
   /** A peer without a stream answered with statements. */
   public void onAnswered(PeerId from, Response.Statements answer, Instant now, Effects out) {
-    onStatements(answer.page(), Optional.of(from), now, out);
+    onStatements(answer.page(), Optional.of(from), true, now, out);
     if (members.isPresent(from)) {
       replication.nextCall(answer).ifPresent(next -> call(from, next, out));
     }
@@ -167,10 +187,16 @@ public final class MembershipControl {
         }
       }
       case Frame.Members.Statements(var page) -> {
-        onStatements(page, Optional.of(from), now, out);
+        onStatements(page, Optional.of(from), true, now, out);
         replication.onPage(from, page, out);
       }
     }
+  }
+
+  /** This machine has signed, verified or loaded statements. */
+  public void onKnown(Input.StatementsKnown known, Instant now, Effects out) {
+    StatementPage page = StatementPage.of(known.statements());
+    onStatements(page, Optional.empty(), !known.areStored(), now, out);
   }
 
   /**
@@ -179,8 +205,10 @@ public final class MembershipControl {
    * every member would refuse them.
    *
    * @param from the peer that sent them; empty if they come from this machine
+   * @param isNews whether to report the removals of other members
    */
-  public void onStatements(StatementPage page, Optional<PeerId> from, Instant now, Effects out) {
+  private void onStatements(
+      StatementPage page, Optional<PeerId> from, boolean isNews, Instant now, Effects out) {
     List<Statement> statements = page.statements();
     if (statements.isEmpty()) {
       return;
@@ -193,11 +221,14 @@ public final class MembershipControl {
         || (members.hasLeaves() && Replication.affectMembers(added))) {
       members.onLeaves(replication.roster());
     }
-    List<Removal> removals =
-        new ArrayList<>(members.onRemovals(Statement.removalsIn(statements), out));
+    List<Removal> removals = new ArrayList<>(members.onRemovals(Statement.removalsIn(statements)));
     if (Replication.affectRemovals(added)) {
-      removals.addAll(members.onCovered(replication.coveredKeys(), out));
+      removals.addAll(members.onCovered(replication.coveredKeys()));
     }
+    removals.stream()
+        .map(removal -> new NodeEvent.MemberRemoved(removal, removal.peer().equals(self)))
+        .filter(removed -> isNews || removed.self())
+        .forEach(out::publish);
     for (Removal removal : removals) {
       if (removal.peer().equals(self)) {
         removal.successor().ifPresent(_ -> changingKeyUntil = now.plus(KEY_CHANGE_TIMEOUT));

@@ -20,6 +20,8 @@ import java.util.function.BiPredicate;
  */
 final class Attempt {
 
+  private static final int MAX_TEXTS = 3;
+
   final Instant since;
   Instant endsAt;
 
@@ -35,7 +37,7 @@ final class Attempt {
   /** Notified peers that have stayed connected since. */
   private final LinkedHashMap<PeerId, Instant> told = new LinkedHashMap<>();
 
-  private final LinkedHashMap<PeerId, DeclineReason> declined = new LinkedHashMap<>();
+  private final LinkedHashMap<PeerId, String> declined = new LinkedHashMap<>();
 
   Attempt(Instant since, Instant endsAt) {
     this.since = since;
@@ -46,8 +48,14 @@ final class Attempt {
     told.putIfAbsent(peer, now);
   }
 
-  void declined(PeerId peer, DeclineReason reason) {
-    declined.put(peer, reason);
+  /** Beyond a few different texts, a peer's own is left out: the result is saved and shown. */
+  void declined(PeerId peer, DeclineReason reason, String detail) {
+    String words = reason.words(detail);
+    boolean hasRoom =
+        detail.isEmpty()
+            || declined.containsValue(words)
+            || declined.values().stream().distinct().count() < MAX_TEXTS;
+    declined.put(peer, hasRoom ? words : reason.words());
   }
 
   /** A peer is gone: its refusal still counts, its silence does not. */
@@ -96,7 +104,7 @@ final class Attempt {
     }
     Map<String, LinkedHashSet<PeerId>> said = new TreeMap<>();
     declined.forEach((peer, reason) ->
-        said.computeIfAbsent("refused: " + reason.words(), any -> new LinkedHashSet<>()).add(peer));
+        said.computeIfAbsent("refused: " + reason, any -> new LinkedHashSet<>()).add(peer));
     List<String> parts = new ArrayList<>();
     said.forEach((words, peers) -> parts.add(count(peers.size()) + " " + words));
     int idle = idle(wasResponsive).size();

@@ -511,7 +511,7 @@ public final class CustodyQueue {
       // call known what was announced to them, perhaps before this node's last start.
       onStored(peer, id, now, out);
     } else {
-      onDeclined(peer, id, DeclineReason.OTHER, now, out);
+      onDeclined(peer, id, DeclineReason.OTHER, "", now, out);
     }
   }
 
@@ -529,13 +529,17 @@ public final class CustodyQueue {
   }
 
   /** A peer refuses the transaction. */
-  public void onDeclined(PeerId peer, TxId id, DeclineReason reason, Instant now, Effects out) {
+  public void onDeclined(
+      PeerId peer, TxId id, DeclineReason reason, String detail, Instant now, Effects out) {
+    if (reason == DeclineReason.INVALID) {
+      receipt(id).ifPresent(receipt -> receipt.rejected(peer));
+    }
     Entry entry = entries.get(id);
     if (entry == null || !entry.receipt.isTold(peer) || entry.receipt.hasCustody(peer)) {
       return;
     }
     entry.refusedBy(peer);
-    entry.attempt.ifPresent(attempt -> attempt.declined(peer, reason));
+    entry.attempt.ifPresent(attempt -> attempt.declined(peer, reason, detail));
     checkCustody(entry, now, out);
     if (entry.phase == Entry.Phase.OFFERED
         && entry.attempt.orElseThrow().isDeclinedByAll()

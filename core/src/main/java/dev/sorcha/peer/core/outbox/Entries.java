@@ -188,7 +188,8 @@ final class Entries {
         held,
         entry
             .map(Entry::stage)
-            .orElse(receipt.isPresent() ? Report.Stage.IN_CUSTODY : Report.Stage.NOT_OURS),
+            .or(() -> receipt.map(Entries::stageAfterLeaving))
+            .orElse(Report.Stage.NOT_OURS),
         entry.map(it -> it.attempts).orElse(0),
         receipt.map(it -> it.acceptedAt),
         receipt.flatMap(it -> it.releasedAt),
@@ -196,6 +197,13 @@ final class Entries {
         entry.map(it -> it.reason(peers)).orElse(""),
         peers.reachable(),
         receipt.map(Holders::traces).orElse(List.of()));
+  }
+
+  /**
+   * An entry that has left without custody became a dead letter, which {@link Outbox} checks first.
+   */
+  private static Report.Stage stageAfterLeaving(Holders receipt) {
+    return receipt.releasedAt.isPresent() ? Report.Stage.IN_CUSTODY : Report.Stage.DISCARDED;
   }
 
   void checkInvariants() {

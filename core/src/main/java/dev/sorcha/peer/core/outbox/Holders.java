@@ -45,6 +45,13 @@ final class Holders {
     contacts.note(contacts.row(peer), Fact.FETCHED, now);
   }
 
+  /** A peer has found the transaction invalid, and so has not kept what it fetched. */
+  void rejected(PeerId peer) {
+    if (isContact(peer)) {
+      contacts.forget(peer, Fact.FETCHED);
+    }
+  }
+
   /** Notes an acknowledgement. Returns whether it is new. */
   boolean custody(PeerId peer, NetGroup group, Instant now) {
     if (!contacts.note(contacts.row(peer), Fact.CUSTODY, now)) {

@@ -14,7 +14,7 @@ import java.util.List;
  * grows by one after each entry acknowledged in time. Of entries acknowledged late only every
  * second one makes room for another, and many late ones at once make none. What the network cannot
  * take waits here, on disk and in order. In the queues of other nodes it would be requested again
- * and again (docs/adr/0016).
+ * and again (design/adr/0016).
  */
 final class InFlight {
 

@@ -391,11 +391,6 @@ public final class Outbox {
         && !entry.refusers().contains(peer);
   }
 
-  /** Whether the transaction waits for peers or is a dead letter, which an operator may retry. */
-  public boolean isPromised(TxId id) {
-    return contains(id) || dead.find(id).isPresent();
-  }
-
   /** Accepted transactions that are not in custody. */
   public int size() {
     return room.size();

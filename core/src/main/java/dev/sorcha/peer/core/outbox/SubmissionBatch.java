@@ -12,9 +12,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A batch of submissions, from its arrival until its one answer. */
+/** A batch of submissions, from its arrival until its answer. */
 final class SubmissionBatch implements CopyCallers.Caller {
 
   final String application;
@@ -24,6 +25,7 @@ final class SubmissionBatch implements CopyCallers.Caller {
   private final WantedCopies copies;
   private final Duration copyTimeout;
   private final ReplyTo<Report.Batch> replyTo;
+  private final Optional<ReplyTo<Report.BatchStored>> storedReplyTo;
   private final CustodyQueue queue;
   private final CopyCallers callers;
 
@@ -46,6 +48,7 @@ final class SubmissionBatch implements CopyCallers.Caller {
     this.copies = new WantedCopies(request.copies(), request.strict());
     this.copyTimeout = request.copyTimeout();
     this.replyTo = request.replyTo();
+    this.storedReplyTo = request.storedReplyTo();
     this.queue = queue;
     this.callers = callers;
     this.transactions = request.transactions().toArray(new Transaction[0]);
@@ -84,11 +87,19 @@ final class SubmissionBatch implements CopyCallers.Caller {
         return;
       }
       if (isUrgent()) {
+        storedReplyTo.ifPresent(it -> out.tell(it, new Report.BatchStored(refusals())));
         callers.add(this, application, copyTimeout, now, out);
       } else {
         out.tell(replyTo, new Report.Batch(Arrays.asList(outcomes), List.of()));
       }
     };
+  }
+
+  private List<Report.Refusal> refusals() {
+    return Arrays.stream(outcomes)
+        .filter(Report.Refused.class::isInstance)
+        .map(it -> ((Report.Refused) it).code())
+        .toList();
   }
 
   /** Peers acknowledge in order, so the batch waits for its last submission first. */

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Absent peers: since when, and whether they said goodbye. This list is for operators. {@link
- * PeerChecks} and {@link Departed} decide when a peer is tried again.
+ * Absent peers: since when, and why. This list is for operators. {@link PeerChecks} and {@link
+ * Departed} decide when a peer is tried again.
  */
 final class Absences {
 
@@ -37,7 +37,15 @@ final class Absences {
   private int recentlyGone;
 
   /** An absent peer. */
-  private record Absence(PeerInfo info, boolean left, Instant since) {
+  private record Absence(PeerInfo info, Presence presence, Instant since) {
+
+    Absence(PeerInfo info, boolean left, Instant since) {
+      this(info, left ? Presence.LEFT : Presence.GONE, since);
+    }
+
+    boolean isGone() {
+      return presence == Presence.GONE;
+    }
 
     boolean isSince(Instant moment) {
       return !since.isBefore(moment);
@@ -61,6 +69,10 @@ final class Absences {
     }
   }
 
+  void onRevoked(PeerInfo peer, Instant now) {
+    add(new Absence(peer, Presence.REVOKED, now), now);
+  }
+
   /** Restores the absence of a departed peer from disk. */
   void onRestored(Departed.Entry entry, Instant now) {
     entry.lastSeen.ifPresent(at -> onDeparted(entry.info, entry.hasLeft, at, now));
@@ -80,7 +92,7 @@ final class Absences {
   boolean forget(PeerId peer) {
     leaving.remove(peer);
     Absence absence = absences.remove(peer);
-    if (absence != null && !absence.left() && recentlyGone > 0) {
+    if (absence != null && absence.isGone() && recentlyGone > 0) {
       recentlyGone--;
     }
     return absence != null;
@@ -88,7 +100,7 @@ final class Absences {
 
   /** Drops the peers that left without a goodbye. */
   void forgetGone() {
-    absences.values().removeIf(absence -> !absence.left());
+    absences.values().removeIf(absence -> absence.isGone());
     recentlyGone = 0;
   }
 
@@ -109,7 +121,7 @@ final class Absences {
     recentlyGone =
         (int)
             absences.values().stream()
-                .filter(absence -> !absence.left() && absence.isSince(from))
+                .filter(absence -> absence.isGone() && absence.isSince(from))
                 .count();
   }
 
@@ -131,12 +143,12 @@ final class Absences {
         }
       }
     }
-    return absences.size();
+    return (int) absences.values().stream().filter(it -> it.presence() != Presence.REVOKED).count();
   }
 
   boolean hasLeft(PeerId peer) {
     Absence absence = absences.get(peer);
-    return absence != null && absence.left();
+    return absence != null && absence.presence() == Presence.LEFT;
   }
 
   /** The absence of a peer, without the time of its next try. */
@@ -163,7 +175,7 @@ final class Absences {
   private static Absent shown(Absence absence, Optional<Tries> tries) {
     return new Absent(
         absence.info(),
-        absence.left() ? Presence.LEFT : Presence.GONE,
+        absence.presence(),
         absence.since(),
         tries.map(Tries::failed).orElse(0),
         tries.map(Tries::next),

@@ -177,7 +177,7 @@ final class Discovery {
                       && !reachable.contains(row.info.id()),
               random));
     }
-    return chosen;
+    return Collections.unmodifiableList(chosen);
   }
 
   /**

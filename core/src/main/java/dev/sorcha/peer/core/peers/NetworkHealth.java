@@ -10,7 +10,9 @@ final class NetworkHealth {
   /** A node that has lost a third of its peers is not online, regardless of the others. */
   private static final int WORST_SHARE = 3;
 
-  /** In larger networks a node links only to some peers, and replaces lost ones (docs/adr/0035). */
+  /**
+   * In larger networks a node links only to some peers, and replaces lost ones (design/adr/0035).
+   */
   private static final int SMALL_NETWORK = 60;
 
   private int minHealthyPeers;
@@ -77,7 +79,7 @@ final class NetworkHealth {
           case OFFLINE ->
               known == 0
                   ? "no bootstrap node has answered yet"
-                  : "none of " + known + " known peers can be reached";
+                  : "none of the known peers can be reached";
           case DEGRADED, ONLINE ->
               peers(seen, known) + (seen.cutOff() ? "; a partition is suspected" : "");
         };

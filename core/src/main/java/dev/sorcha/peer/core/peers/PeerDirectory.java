@@ -270,6 +270,7 @@ public final class PeerDirectory {
           }
           row.resetFailures();
           row.isFull = false;
+          row.isTooOld = false;
           if (row.askedIn == 0) {
             discovery.ask(row, out);
           }
@@ -350,6 +351,12 @@ public final class PeerDirectory {
         .find(peer)
         .ifPresent(row ->
             checks.retryAfter(row, Jitter.around(config.turnedAwayPause(), random), now, out));
+  }
+
+  /** This node has refused a peer's link for its version. Such a peer still answers checks. */
+  public void onTooOld(PeerId peer, Instant now, Effects out) {
+    table.find(peer).ifPresent(row -> row.isTooOld = true);
+    onTurnedAway(peer, now, out);
   }
 
   /** A peer has no free link for this node. */
@@ -529,9 +536,27 @@ public final class PeerDirectory {
     return rows;
   }
 
-  /** Checks a peer without a link for an operator. Returns false if the peer is unknown. */
+  /** Checks the listed absent peers that have left the table, and returns their number. */
+  public int checkDeparted(Instant now, Effects out) {
+    int count = 0;
+    for (NodeStatus.Absent absent : absences.view(_ -> Optional.empty())) {
+      PeerId peer = absent.info().id();
+      if (table.find(peer).isEmpty() && onPingAsked(peer, now, out)) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Checks a peer without a link for an operator. Returns false if it has no known address. */
   public boolean onPingAsked(PeerId peer, Instant now, Effects out) {
-    boolean known = table.find(peer).filter(row -> row.info.hasAddress()).isPresent();
+    boolean known =
+        table
+            .find(peer)
+            .map(row -> row.info)
+            .or(() -> departed.find(peer).map(entry -> entry.info))
+            .filter(PeerInfo::hasAddress)
+            .isPresent();
     if (known) {
       checks.checkSoon(peer, now, out);
     }
@@ -579,6 +604,25 @@ public final class PeerDirectory {
 
   /** Forgets a peer for the operator. The peer may connect again. */
   public boolean remove(PeerId peer, Effects out) {
+    return remove(peer, "removed by the operator", out);
+  }
+
+  /** Stops dialling a peer and counting on it, and lists it as revoked if it was known. */
+  public void onRevoked(PeerId peer, Instant now, Effects out) {
+    Optional<PeerInfo> known =
+        table
+            .find(peer)
+            .map(row -> row.info)
+            .or(() -> absences.find(peer).map(NodeStatus.Absent::info));
+    remove(peer, "its certificate is revoked", out);
+    known.ifPresent(info -> absences.onRevoked(info, now));
+  }
+
+  public void onReinstated(PeerId peer) {
+    absences.forget(peer);
+  }
+
+  private boolean remove(PeerId peer, String reason, Effects out) {
     Optional<PeerRecord> row = table.find(peer);
     boolean wasThere = absences.forget(peer);
     boolean wasPinned = bootstraps.unpin(peer);
@@ -587,7 +631,7 @@ public final class PeerDirectory {
     reachable.forget(peer);
     row.ifPresent(it -> {
       table.remove(it);
-      out.publish(new NodeEvent.PeerRemoved(peer, "removed by the operator"));
+      out.publish(new NodeEvent.PeerRemoved(peer, reason));
     });
     return row.isPresent() || wasDeparted || wasThere || wasPinned;
   }
@@ -721,7 +765,7 @@ public final class PeerDirectory {
             table.rows().stream()
                 .filter(row ->
                     reachable.isUp(row.info.id())
-                        || (row.failures == 0 && row.isReachedSince(since)))
+                        || (row.failures == 0 && !row.isTooOld && row.isReachedSince(since)))
                 .count();
     return new NodeStatus.Network(
         active,

@@ -80,6 +80,9 @@ final class PeerRecord {
   /** Whether the peer has refused the last link because it had no free one; not kept on disk. */
   boolean isFull;
 
+  /** Whether this node has refused the last link for its version; not kept on disk. */
+  boolean isTooOld;
+
   /** Time of the next check. */
   Instant checkAt;
 

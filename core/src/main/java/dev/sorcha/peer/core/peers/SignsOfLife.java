@@ -84,6 +84,9 @@ final class SignsOfLife {
           measured == null ? Optional.empty() : measured.last.stream().min(Duration::compareTo),
           measured == null ? Optional.empty() : Optional.of(measured.measuredAt));
     }
+    if (row.isTooOld && row.failures == 0) {
+      return new Signs(Presence.REFUSED, Optional.empty(), Optional.empty(), Optional.empty());
+    }
     // The duration of a check, which includes handshakes: several round trips.
     return new Signs(
         absence.map(Absent::presence).orElse(Presence.UNLINKED),

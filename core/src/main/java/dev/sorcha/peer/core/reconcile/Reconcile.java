@@ -212,7 +212,7 @@ public final class Reconcile {
   /**
    * After an agreement, transactions arrive by push or announcement, and so will most of these.
    * Requesting them at once would fetch them twice. That would slow down a network that is late
-   * already, and keep it from recovering (docs/adr/0016).
+   * already, and keep it from recovering (design/adr/0016).
    */
   private static Heard found(Partner partner, List<Announcement> lacking, Instant now) {
     if (lacking.isEmpty() || partner.base.round() == Agreement.NO_ROUND) {

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -339,7 +340,7 @@ final class Rounds {
       return List.of();
     }
     partner.claims(lacking.stream().map(Announcement::id).toList());
-    return lacking;
+    return Collections.unmodifiableList(lacking);
   }
 
   private void finish(Round round, RoundResult result, Instant now, Effects out) {

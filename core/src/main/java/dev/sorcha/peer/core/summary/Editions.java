@@ -58,7 +58,9 @@ final class Editions {
     }
     NodeSummary.Figures before = last.summary().figures();
     boolean isBacklogDue =
-        (before.outbox() != now.figures().outbox() || before.behind() != now.figures().behind())
+        (before.outbox() != now.figures().outbox()
+                || before.behind() != now.figures().behind()
+                || !last.summary().tables().equals(now.tables()))
             && (!isMetered || age.compareTo(METERED_BACKLOG_INTERVAL) >= 0);
     return (isBacklogDue
             || !hasSameFigures(last.summary(), now)
@@ -70,11 +72,18 @@ final class Editions {
   private static boolean hasSameState(NodeSummary one, NodeSummary other) {
     return one.name().equals(other.name())
         && one.sizeLimit() == other.sizeLimit()
+        && isIdle(one) == isIdle(other)
         && one.readOnly() == other.readOnly()
         && one.certificateUntil().equals(other.certificateUntil())
+        && one.revocations().equals(other.revocations())
         && one.health().equals(other.health())
         && one.stuckSubscribers().equals(other.stuckSubscribers())
         && kinds(one).equals(kinds(other));
+  }
+
+  /** A stale claim to be idle would make two archives look different. */
+  private static boolean isIdle(NodeSummary summary) {
+    return summary.contents().filter(NodeSummary.ArchiveContents::isIdle).isPresent();
   }
 
   /** Leaves out the details of findings, which contain times and change with every look. */
@@ -99,6 +108,7 @@ final class Editions {
     NodeSummary.Figures one = last.figures();
     NodeSummary.Figures other = now.figures();
     return one.deadLetters() == other.deadLetters()
+        && last.contents().equals(now.contents())
         && (one.behind() == 0) == (other.behind() == 0)
         && one.historyRemaining() == other.historyRemaining()
         && Math.abs(one.diskFreeBytes() - other.diskFreeBytes())

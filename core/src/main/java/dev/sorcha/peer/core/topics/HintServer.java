@@ -37,8 +37,6 @@ public final class HintServer {
     /** Whether a peer that reads this node's log or index may be told of an envelope. */
     boolean isOfferedTo(PeerId reader, TxId id);
 
-    boolean isRejected(TxId id);
-
     /** The lowest sequence in the outbox; {@link Long#MAX_VALUE} if it is empty. */
     long firstPending();
 
@@ -243,7 +241,7 @@ public final class HintServer {
     for (Transaction body : loaded.bodies()) {
       HintPage.Entry entry = reader.hinted.get(body.id());
       // A right may have been withdrawn since the hint.
-      if (entry != null && local.mayReceive(peer, entry.topic()) && !local.isRejected(body.id())) {
+      if (entry != null && local.mayReceive(peer, entry.topic())) {
         absent.remove(body.id());
         out.sendWithPriority(peer, new Frame.Body(body.id(), body));
         local.onServed(peer, body.id(), now);

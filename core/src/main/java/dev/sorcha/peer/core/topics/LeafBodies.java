@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -178,7 +179,7 @@ public final class LeafBodies {
         reader.deadline = Optional.of(now.plus(sending).plus(LineActivity.LONG_PAUSE));
       }
     });
-    return stalled;
+    return Collections.unmodifiableList(stalled);
   }
 
   public void onLinkGone(PeerId peer, Effects out) {

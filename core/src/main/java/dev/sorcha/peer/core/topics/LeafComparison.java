@@ -64,7 +64,6 @@ final class LeafComparison {
 
   private final PeerId leaf;
   private final Optional<PeerId> origin;
-  private final boolean needsLoss;
   private final LeafComparisons.Hub hub;
   private final LongSupplier questionNumbers;
   private final PriorityTopics priority;
@@ -93,16 +92,13 @@ final class LeafComparison {
   /** Those that the hub had at the offer. Later ones may displace their IDs from its memory. */
   private List<TxId> known = List.of();
 
-  /** See {@link Comparison.Summarise} for the origin and {@code needsLoss}. */
+  /**
+   * @param origin empty for the strands of the leaf itself
+   */
   LeafComparison(
-      PeerId leaf,
-      Optional<PeerId> origin,
-      boolean needsLoss,
-      LeafComparisons.Hub hub,
-      LongSupplier questionNumbers) {
+      PeerId leaf, Optional<PeerId> origin, LeafComparisons.Hub hub, LongSupplier questionNumbers) {
     this.leaf = leaf;
     this.origin = origin;
-    this.needsLoss = needsLoss;
     this.hub = hub;
     this.questionNumbers = questionNumbers;
     this.priority = origin.isEmpty() ? hub.priorityOf(leaf) : PriorityTopics.NONE;
@@ -143,7 +139,7 @@ final class LeafComparison {
       continueFetching(now, out);
     }
     return switch (step) {
-      case SUMMARISE -> Optional.of(new Comparison.Summarise(origin, nextPageAfter, needsLoss));
+      case SUMMARISE -> Optional.of(new Comparison.Summarise(origin, nextPageAfter));
       case CHECK, REPORT ->
           Optional.of(
               new Comparison.FindLacks(origin, targets, step == Step.REPORT, hub.firstStart()));
@@ -158,7 +154,8 @@ final class LeafComparison {
       step = awaited.stream().anyMatch(hub::isFetching) ? step : Step.FAILED;
     } else if (!unasked.isEmpty()) {
       NextOffer next = unasked.remove();
-      ask(new Comparison.AskOffer(origin, next.lack(), next.after(), ageLimit(now)), now, out);
+      var limit = Optional.of(ageLimit(now));
+      ask(new Comparison.AskOffer(origin, next.lack(), next.after(), limit), now, out);
     } else if (isPriorityPass) {
       endPage();
     } else {
@@ -166,12 +163,17 @@ final class LeafComparison {
     }
   }
 
-  /** The hub knows what it has had as far back as either its index or its memory of IDs goes. */
-  private Optional<Comparison.AgeLimit> ageLimit(Instant now) {
-    return hub.memoryAge(now)
-        .filter(_ -> !indexedSince.isAfter(now))
-        .map(age -> Times.longer(age, Ages.of(indexedSince, now)))
-        .map(age -> new Comparison.AgeLimit(age, now));
+  /**
+   * The hub knows what it has had as far back as either its index or its memory of IDs goes. One
+   * that has forgotten nothing still sends its time, so that the leaf can allow for a slow clock.
+   */
+  private Comparison.AgeLimit ageLimit(Instant now) {
+    return new Comparison.AgeLimit(
+        hub.memoryAge(now)
+            .filter(_ -> !indexedSince.isAfter(now))
+            .map(age -> Times.longer(age, Ages.of(indexedSince, now)))
+            .orElse(Duration.between(Instant.EPOCH, now)),
+        now);
   }
 
   private void ask(Comparison.Question question, Instant now, Effects out) {
@@ -183,7 +185,6 @@ final class LeafComparison {
   void onResult(Comparison.Result result, Instant now, Effects out) {
     switch (result) {
       case Comparison.AskEnds question -> ask(question, now, out);
-      case Comparison.NothingLost() -> step = Step.DONE;
       case Comparison.Lacks found -> onLacks(found, now);
       case Comparison.Answer _ -> throw new AssertionError("only a leaf's index answers questions");
     }

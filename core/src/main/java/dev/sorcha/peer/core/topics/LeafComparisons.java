@@ -28,8 +28,9 @@ import java.util.function.Consumer;
  * another hub.
  *
  * <p>The leaf's own strands come first. It then names the full members whose messages it has, and
- * the hub compares the strands of each as soon as it has no link to that member. It also compares
- * those of a restored member that asks for {@linkplain #witness witnesses}.
+ * the hub compares the strands of each as soon as it has no link to that member. That includes its
+ * own, because it may have been rolled back unnoticed. It also compares those of a restored member
+ * that asks for {@linkplain #witness witnesses}.
  *
  * <p>Invariants: no leaf waits for another one's answer. Each has at most one task at the index,
  * however often it links again.
@@ -47,8 +48,6 @@ public final class LeafComparisons {
 
     /** Whether an origin is a full member, or was one, whose log this hub cannot read. */
     boolean isUnlinkedFullMember(PeerId origin);
-
-    boolean isSelf(PeerId origin);
 
     /** The topics that are recovered first. */
     PriorityTopics priorityOf(PeerId leaf);
@@ -215,7 +214,7 @@ public final class LeafComparisons {
     if (leaf.isDue && !leaf.ofOwn.until.isAfter(now)) {
       leaf.isDue = false;
       leaf.comparingThrough = leaf.askedThrough;
-      return Optional.of(new LeafComparison(key, Optional.empty(), false, hub, () -> ++questions));
+      return Optional.of(new LeafComparison(key, Optional.empty(), hub, () -> ++questions));
     }
     if (leaf.ofReceived.until.isAfter(now)) {
       return Optional.empty();
@@ -223,15 +222,14 @@ public final class LeafComparisons {
     for (var request : leaf.requested.entrySet()) {
       if (request.getValue().filter(it -> it.step() != LeafComparison.Step.FAILED).isEmpty()) {
         var origin = Optional.of(request.getKey());
-        var begun = Optional.of(new LeafComparison(key, origin, false, hub, () -> ++questions));
+        var begun = Optional.of(new LeafComparison(key, origin, hub, () -> ++questions));
         leaf.requested.putLast(origin.get(), begun);
         return begun;
       }
     }
     Optional<PeerId> origin =
         leaf.uncompared.stream().filter(hub::isUnlinkedFullMember).findFirst();
-    return origin.map(
-        it -> new LeafComparison(key, origin, hub.isSelf(it), hub, () -> ++questions));
+    return origin.map(_ -> new LeafComparison(key, origin, hub, () -> ++questions));
   }
 
   private void advance(PeerId key, Leaf leaf, LeafComparison comparison, Instant now, Effects out) {

@@ -17,7 +17,6 @@ import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.history.reading.ReadPage;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Times;
-import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Serves each leaf its part of the topic index as a log, and notes how far it has read.
@@ -69,7 +67,6 @@ public final class LeafPages {
   }
 
   private final HistoryState state;
-  private final Predicate<TxId> isRejected;
   private final LinkedHashMap<PeerId, Reader> readers = new LinkedHashMap<>();
 
   /** The leaves whose requests may need a scan: those in the index, and those in line. */
@@ -77,12 +74,8 @@ public final class LeafPages {
 
   private final LinkedHashSet<Reader> queued = new LinkedHashSet<>();
 
-  /**
-   * @param isRejected whether a subscriber has rejected a transaction, so that no peer gets it
-   */
-  public LeafPages(HistoryState state, Predicate<TxId> isRejected) {
+  public LeafPages(HistoryState state) {
     this.state = state;
-    this.isRejected = isRejected;
   }
 
   /** A leaf asks for pages. The request replaces an earlier one. */
@@ -217,8 +210,7 @@ public final class LeafPages {
 
   private Frame.History.Page toFrame(
       long after, LeafPage page, List<Loss> losses, Optional<LeafScope> scope) {
-    List<Announcement> entries =
-        page.entries().stream().filter(it -> !isRejected.test(it.id())).toList();
+    List<Announcement> entries = page.entries();
     // A reader fetches a recent long body through gossip, which would send it to all leaves at
     // once.
     boolean isOld = entries.stream().anyMatch(ReadPage::isLong);

@@ -4,7 +4,7 @@
  *
  * <ul>
  *   <li>A hub serves a leaf from its topic index with {@code LeafPages}, {@code LeafLookups} and
- *       {@code LeafBodies} (docs/adr/0060). {@code LeafIntake} checks what a leaf submits, and
+ *       {@code LeafBodies} (design/adr/0060). {@code LeafIntake} checks what a leaf submits, and
  *       {@code LeafComparisons} gets back what only a leaf still has.
  *   <li>{@code HubChoice} and {@code IdleMode} run on a leaf.
  *   <li>{@code Inquiries} and {@code StrandQuestions} find out whether a missing message can still

@@ -9,12 +9,12 @@ import java.time.Duration;
  *
  * @param shares whether peers may learn when and from which peer a transaction arrived; default no,
  *     since that reveals links
- * @param maxKept arrivals remembered for that, oldest forgotten first; default 5,000, as many as
- *     the node's own traces
- * @param maxAnswers answers to one peer per second; further questions are ignored; default 20, a
- *     guess
+ * @param maxKept arrivals remembered for that, and reasons of rejections, oldest forgotten first;
+ *     default 5,000, as many as the node's own traces
+ * @param maxAnswers answers to one peer per second; further questions are ignored; default 200, a
+ *     guess. A node asks half as often, so that its peers ignore none of its questions
  * @param maxOpen questions of operators at the same time; default 8, a guess
- * @param maxAsked peers asked per question; default 200, as many as a trace lists
+ * @param maxAsked peers asked per question; default 400, more than a hub has links
  * @param patience time for peers to answer; default 2 s, a guess
  */
 @RecordBuilder
@@ -24,7 +24,7 @@ public record TraceConfig(
 
   /** The defaults. */
   public static final TraceConfig DEFAULT =
-      new TraceConfig(false, 5_000, 20, 8, 200, Duration.ofSeconds(2));
+      new TraceConfig(false, 5_000, 200, 8, 400, Duration.ofSeconds(2));
 
   public TraceConfig {
     Check.atLeast("maxKept", maxKept, 1);

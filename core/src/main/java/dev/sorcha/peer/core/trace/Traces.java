@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Traces a transaction across linked peers. An operator's question goes to each of them once. Peers
- * that share their receive times answer when the transaction arrived, and from which peer. No peer
+ * Traces a transaction across linked peers. An operator's question goes to each of them once. They
+ * answer whether they have it, and if they share their receive times, when and from whom. No peer
  * forwards a question, so the cost is one answer per peer.
  *
  * <p>Each answer contains its sender's clock, which is compared with the midpoint between question
@@ -35,12 +35,16 @@ public final class Traces {
   /** Oldest first. */
   private final LinkedHashMap<TxId, Arrival> arrivals = new LinkedHashMap<>();
 
+  /** The validator's reasons, oldest first. */
+  private final LinkedHashMap<TxId, String> rejections = new LinkedHashMap<>();
+
   private final LinkedHashMap<Long, Question> open = new LinkedHashMap<>();
   private long lastNumber;
 
   /** Answers to each peer within the current second. */
   private final LinkedHashMap<PeerId, Integer> answered = new LinkedHashMap<>();
 
+  private int askedThisSecond;
   private Instant second = Instant.MIN;
 
   /**
@@ -53,10 +57,11 @@ public final class Traces {
       Instant askedAt,
       LinkedHashSet<PeerId> waiting,
       List<Report.Hop> hops,
+      List<PeerId> absentLeaves,
       ReplyTo<Report.Traced> replyTo) {
 
     Report.Traced soFar() {
-      return new Report.Traced(id, hops, List.copyOf(waiting));
+      return new Report.Traced(id, hops, List.copyOf(waiting), absentLeaves, true);
     }
   }
 
@@ -84,52 +89,75 @@ public final class Traces {
     }
   }
 
+  /** The validator has rejected a transaction. */
+  public void onRejected(TxId id, String reason) {
+    rejections.putLast(id, reason);
+    if (rejections.size() > config.maxKept()) {
+      rejections.pollFirstEntry();
+    }
+  }
+
+  /** Returns the reason of a recent rejection, or an empty text. */
+  public String rejectionOf(TxId id) {
+    return rejections.getOrDefault(id, "");
+  }
+
   /**
    * An operator asks which peers have a transaction.
    *
    * @param peers peers that can be asked
+   * @param absentLeaves leaves that would be asked if they were linked
    */
   public void onAsked(
-      TxId id, List<PeerId> peers, ReplyTo<Report.Traced> replyTo, Instant now, Effects out) {
-    if (peers.isEmpty() || open.size() >= config.maxOpen()) {
-      out.tell(replyTo, new Report.Traced(id, List.of(), peers));
+      TxId id,
+      List<PeerId> peers,
+      List<PeerId> absentLeaves,
+      ReplyTo<Report.Traced> replyTo,
+      Instant now,
+      Effects out) {
+    beginSecond(now);
+    if (peers.isEmpty()
+        || open.size() >= config.maxOpen()
+        || 2 * askedThisSecond >= config.maxAnswers()) {
+      out.tell(replyTo, new Report.Traced(id, List.of(), peers, absentLeaves, peers.isEmpty()));
       return;
     }
+    askedThisSecond++;
     LinkedHashSet<PeerId> asked = new LinkedHashSet<>();
     peers.stream().limit(config.maxAsked()).forEach(asked::add);
     long number = ++lastNumber;
-    open.put(number, new Question(id, now, asked, new ArrayList<>(), replyTo));
+    open.put(number, new Question(id, now, asked, new ArrayList<>(), absentLeaves, replyTo));
     asked.forEach(peer -> out.send(peer, new Frame.Trace.Ask(id)));
     out.schedule(config.patience(), new Timer.TraceExpired(number));
   }
 
-  /**
-   * A peer asks about a transaction.
-   *
-   * @param held whether a verified copy is here
-   */
-  public void onAsk(PeerId from, TxId id, boolean held, Instant now, Effects out) {
+  /** Counts a peer's question, and returns whether it is within the limit. */
+  public boolean mayAnswer(PeerId peer, Instant now) {
+    beginSecond(now);
+    return answered.merge(peer, 1, Integer::sum) <= config.maxAnswers();
+  }
+
+  private void beginSecond(Instant now) {
     if (!now.isBefore(second.plus(SECOND))) {
       second = now;
       answered.clear();
+      askedThisSecond = 0;
     }
-    if (answered.merge(from, 1, Integer::sum) > config.maxAnswers()) {
-      return;
-    }
-    out.send(from, answer(id, held, now));
   }
 
-  private Frame.Trace.Told answer(TxId id, boolean held, Instant now) {
+  /** Answers that a verified copy is here, with its arrival if that is remembered. */
+  public void tellHeld(PeerId peer, TxId id, Instant now, Effects out) {
     Arrival arrival = arrivals.get(id);
-    if (!config.shares()) {
-      return new Frame.Trace.Told(id, HopState.UNSHARED, now, now, Optional.empty());
+    if (arrival == null) {
+      tell(peer, id, HopState.FORGOTTEN, "", now, out);
+    } else {
+      out.send(peer, new Frame.Trace.Told(id, HopState.HELD, arrival.at(), now, arrival.from()));
     }
-    if (!held) {
-      return new Frame.Trace.Told(id, HopState.LACKS, now, now, Optional.empty());
-    }
-    return arrival == null
-        ? new Frame.Trace.Told(id, HopState.FORGOTTEN, now, now, Optional.empty())
-        : new Frame.Trace.Told(id, HopState.HELD, arrival.at(), now, arrival.from());
+  }
+
+  /** Answers without a time or a sender. */
+  public void tell(PeerId peer, TxId id, HopState state, String reason, Instant now, Effects out) {
+    out.send(peer, new Frame.Trace.Told(id, state, now, now, Optional.empty(), reason));
   }
 
   /** A peer answers; unrequested answers are ignored. */
@@ -150,8 +178,10 @@ public final class Traces {
     Duration half = Duration.between(askedAt, now).dividedBy(2);
     Duration ahead = Duration.between(askedAt.plus(half), told.now());
     return told.state() == HopState.HELD
-        ? new Report.Hop(from, told.state(), Optional.of(told.at().minus(ahead)), half, told.from())
-        : new Report.Hop(from, told.state(), Optional.empty(), half, Optional.empty());
+        ? new Report.Hop(
+            from, told.state(), Optional.of(told.at().minus(ahead)), half, told.from(), "")
+        : new Report.Hop(
+            from, told.state(), Optional.empty(), half, Optional.empty(), told.reason());
   }
 
   /** The time for answers is over. */

@@ -1,4 +1,4 @@
-/** Traces transactions across peers that share their receive times. */
+/** Asks linked peers whether they have a transaction, and since when. */
 @NullMarked
 package dev.sorcha.peer.core.trace;
 

@@ -1,5 +1,5 @@
 /**
- * Relays connections between members that cannot dial each other (docs/adr/0056). {@code Tunnels}
+ * Relays connections between members that cannot dial each other (design/adr/0056). {@code Tunnels}
  * forwards their bytes over links, {@code Relays} knows which members can be reached that way, and
  * {@code RelayedPings} measures the round trip to one.
  */

@@ -116,4 +116,26 @@ final class SeenSetTest {
       }
     }
   }
+
+  @Test
+  void forgottenIdCanReturnAndOutlivesItsOldPlace() {
+    SeenSet seen = new SeenSet(100);
+    seen.add(id(0), 1);
+    seen.add(id(1), 1);
+    seen.invalid(id(0));
+    seen.invalid(id(1));
+    seen.gone(id(0));
+    seen.forgetInvalid();
+    for (int i = 2; i < 99; i++) {
+      seen.add(id(i), 1);
+    }
+    assertThat(seen.contains(id(1))).as("after the table has grown").isFalse();
+
+    assertThat(seen.add(id(0), 7)).isTrue();
+    seen.add(id(99), 1);
+    seen.add(id(100), 1);
+
+    assertThat(seen.sizeOf(id(0))).isEqualTo(7);
+    assertThat(seen.contains(id(2))).isTrue();
+  }
 }

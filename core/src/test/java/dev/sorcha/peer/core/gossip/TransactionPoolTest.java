@@ -40,17 +40,6 @@ final class TransactionPoolTest {
   }
 
   @Test
-  void removalFreesBytes() {
-    TransactionPool pool = new TransactionPool(8);
-    pool.put(a);
-    pool.put(b);
-    pool.remove(a.id());
-    pool.remove(a.id());
-    pool.put(c);
-    assertThat(pool.find(b.id())).contains(b);
-  }
-
-  @Test
   void oversizedBodyDisplacesNoOther() {
     TransactionPool pool = new TransactionPool(8);
     Transaction large = tx("nine byte");

@@ -25,7 +25,7 @@ final class BehindTest {
   private NodeSummary summary() {
     Facts facts = world.facts();
     HealthVerdict verdict = new Board().look(Rules.findings(facts), facts.now()).verdict();
-    return OwnSummary.of("name", "0.5.0", Roles.DEFAULT, facts, verdict, 0, 0, 0);
+    return OwnSummary.of("name", "0.5.0", Roles.DEFAULT, facts, verdict, 0, Optional.empty(), 0, 0);
   }
 
   private static MemberHealth member(PeerId id, MemberHealth.State state, NodeSummary summary) {

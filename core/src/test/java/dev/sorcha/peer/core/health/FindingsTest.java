@@ -9,6 +9,9 @@ import dev.sorcha.peer.core.boundary.NodeCondition;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.Presence;
+import dev.sorcha.peer.core.health.ValidationFacts.Absence;
+import dev.sorcha.peer.core.health.ValidationFacts.Cause;
+import dev.sorcha.peer.core.health.ValidationFacts.Sender;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
@@ -127,6 +130,10 @@ final class FindingsTest {
               FindingCode.HISTORY_LOST,
               "has missed at least 500 transactions, which no linked peer had",
               world -> world.hasLost(500, Duration.ofDays(6))),
+          on(
+              FindingCode.HISTORY_INCOMPLETE,
+              "no archive node has supplied the history",
+              world -> world.historyPhase = NodeStatus.HistoryPhase.WAITING),
           on(
               FindingCode.CURSORS_RECOVERED,
               "billing",
@@ -308,6 +315,25 @@ final class FindingsTest {
                               world.now,
                               new NodeEvent.TransactionTooLarge(
                                   Samples.id(1), Samples.peer(1), 2_000, 1_024)))),
+          on(
+              FindingCode.VALIDATOR_ABSENT,
+              "no verdict on " + Samples.id(1).shortHex(),
+              world -> {
+                var absence = new Absence(Cause.NO_VERDICT, Optional.of(Samples.id(1)));
+                world.validation = new ValidationFacts(1, 0, 0, Optional.of(absence), 0, List.of());
+              }),
+          on(
+              FindingCode.VALIDATOR_FAILED,
+              "failed on 2 transactions",
+              world ->
+                  world.validation = new ValidationFacts(0, 0, 2, Optional.empty(), 2, List.of())),
+          on(
+              FindingCode.VALIDATOR_DISAGREES,
+              "rejected 3 transactions from",
+              world -> {
+                var senders = List.of(new Sender(Samples.peer(1), 3, "bad signature"));
+                world.validation = new ValidationFacts(0, 0, 3, Optional.empty(), 0, senders);
+              }),
           on(FindingCode.DEAD_LETTERS, "1 transaction did not", world -> world.dead = 1),
           on(
               FindingCode.SUBSCRIBER_SUSPENDED,
@@ -540,15 +566,6 @@ final class FindingsTest {
               world -> world.passedOver = 601));
 
   @Test
-  void rejectionsThatWereNotKeptAreReportedAlthoughNoFailureIsKept() {
-    appearsWithItsRemedyAndGoesAway(
-        on(
-            FindingCode.SUBSCRIBER_REJECTIONS,
-            "19 rejected transactions could not be kept",
-            world -> world.unkept = 19));
-  }
-
-  @Test
   void burstOfAnnouncementsAfterAnAbsenceIsNoFlood() {
     World world = new World();
     world.passedOver = 9_000;
@@ -619,6 +636,26 @@ final class FindingsTest {
 
     assertThat(finding.cause()).endsWith("this node has no certificate of the network's authority");
     assertThat(finding.remedy()).startsWith("ask for an invitation");
+  }
+
+  @Test
+  void adviceAboutACertificateFitsItsIssuer() {
+    World world = new World();
+    world.certificateUntil = world.now.plus(Duration.ofDays(2));
+    assertThat(Rules.findings(world.facts()).getFirst().remedy()).startsWith("restart the node");
+
+    world.certificateFile = Optional.of("/etc/ledger/beta.pem");
+    assertThat(Rules.findings(world.facts()).getFirst().cause()).contains("/etc/ledger/beta.pem");
+    for (Exclusion why :
+        List.of(Exclusion.EXPIRED, Exclusion.REVOKED, Exclusion.NOT_A_MEMBER, Exclusion.WEAK_KEY)) {
+      isRefused(world, why, "refused");
+      assertThat(Rules.findings(world.facts()))
+          .hasSize(2)
+          .allSatisfy(finding ->
+              assertThat(finding.remedy())
+                  .contains("Security.CertificatePath")
+                  .doesNotContain("invitation", "restart"));
+    }
   }
 
   @Test
@@ -760,15 +797,21 @@ final class FindingsTest {
   }
 
   @Test
-  void remedyForAnUnusedDatabaseDeletesItOnlyAfterTheOutboxIsSubmitted() {
-    assertThat(FindingCode.STORAGE_UNUSED.remedy())
-        .containsSubsequence("'submit'", "outbox", "dead letters", "delete", "only after");
+  void remedyForAnUnusedDatabaseNamesItsFile() {
+    World world = new World();
+    world.databases = new Facts.Databases("/a.db", "/a.db", List.of("/old/b.db"));
+    assertThat(finding(world, FindingCode.STORAGE_UNUSED).remedy())
+        .contains("'sorcha-peer rescue /old/b.db'");
+
+    world.databases = new Facts.Databases("/a.db", "/a.db", List.of("/it's old/b.db"));
+    assertThat(finding(world, FindingCode.STORAGE_UNUSED).remedy())
+        .contains("'sorcha-peer rescue FILE'");
   }
 
   @Test
   void remedyForADatabaseElsewhereClearsTheNewPlaceFirst() {
     assertThat(FindingCode.STORAGE_ELSEWHERE.remedy())
-        .containsSubsequence("first rescue and remove", "then stop the node and move");
+        .containsSubsequence("first rescue", "then stop the node and move");
   }
 
   @Test
@@ -803,6 +846,76 @@ final class FindingsTest {
     world.peers = World.peers(6, "rest");
 
     assertThat(Rules.findings(world.facts())).isEmpty();
+  }
+
+  private static Finding finding(World world, FindingCode code) {
+    return Rules.findings(world.facts()).stream()
+        .filter(it -> it.code() == code)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void reasonOfARemovalKeepsItsLetters() {
+    World world = new World();
+    world.isRemoved(World.START, "volé à l'aéroport");
+
+    assertThat(finding(world, FindingCode.NETWORK_REMOVED).cause()).endsWith("volé à l'aéroport");
+  }
+
+  @Test
+  void failingBootstrapNodeIsReportedWithTheLastDial() {
+    World world = new World();
+    world.nobodyIsKnown();
+    world.failedDial = "hub:5001, NOT_LISTENING: Connection refused";
+
+    Finding failing = finding(world, FindingCode.BOOTSTRAP_FAILING);
+
+    assertThat(failing.cause()).endsWith("hub:5001, not listening: Connection refused");
+    assertThat(failing.remedy()).isEqualTo(FindingCode.BOOTSTRAP_FAILING.remedy());
+  }
+
+  @Test
+  void webServerAtTheBootstrapAddressIsNamed() {
+    World world = new World();
+    world.nobodyIsKnown();
+    world.failedDial =
+        "hub:443, UNREACHABLE: stream failed: UNREACHABLE (HTTP status code 502 invalid"
+            + " content-type: text/html)";
+
+    Finding failing = finding(world, FindingCode.BOOTSTRAP_FAILING);
+
+    assertThat(failing.cause()).endsWith("a web server at hub:443 answered with status 502");
+    assertThat(failing.remedy()).contains("pass TCP through", "wss://");
+  }
+
+  @Test
+  void firewallIsNotBlamedWhileLeavesAreLinked() {
+    World world = new World();
+    world.nobodyAnswers();
+    world.isMember(Duration.ofDays(3_000), "first", "depot");
+    world.isAbsent(1, NodeStatus.Presence.GONE, Duration.ofMinutes(1));
+    assertThat(finding(world, FindingCode.NET_OFFLINE).remedy()).contains("firewall");
+
+    world.linkedLeaves = List.of(World.info(7).id());
+
+    assertThat(finding(world, FindingCode.NET_OFFLINE).remedy())
+        .contains("start depot", "network remove depot")
+        .doesNotContain("firewall");
+  }
+
+  @Test
+  void firewallIsNotBlamedForPeersThatSaidGoodbye() {
+    World world = new World();
+    world.nobodyAnswers();
+    world.isAbsent(0, NodeStatus.Presence.LEFT, Duration.ofMinutes(1));
+    assertThat(finding(world, FindingCode.NET_OFFLINE).remedy()).contains("firewall");
+
+    world.isAbsent(1, NodeStatus.Presence.LEFT, Duration.ofMinutes(1));
+
+    assertThat(finding(world, FindingCode.NET_OFFLINE).remedy())
+        .contains("start ", "peers rm")
+        .doesNotContain("firewall");
   }
 
   @Test

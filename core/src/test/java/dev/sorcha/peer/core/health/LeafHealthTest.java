@@ -40,7 +40,15 @@ final class LeafHealthTest {
 
   private NodeSummary summary() {
     return OwnSummary.of(
-        "name", "0.5.0", Roles.DEFAULT, world.facts(), new HealthVerdict(List.of()), 0, 0, 0);
+        "name",
+        "0.5.0",
+        Roles.DEFAULT,
+        world.facts(),
+        new HealthVerdict(List.of()),
+        0,
+        Optional.empty(),
+        0,
+        0);
   }
 
   private void heard(PeerId id, Duration ago) {
@@ -107,7 +115,9 @@ final class LeafHealthTest {
     board.look(Rules.findings(shop.facts()), shop.now);
     HealthVerdict verdict =
         board.look(Rules.findings(shop.facts()), shop.now.plusSeconds(30)).verdict();
-    NodeSummary stale = OwnSummary.of("shop", "0.5.0", Roles.LEAF, shop.facts(), verdict, 0, 0, 0);
+    NodeSummary stale =
+        OwnSummary.of(
+            "shop", "0.5.0", Roles.LEAF, shop.facts(), verdict, 0, Optional.empty(), 0, 0);
     var shared = new SharedSummary(SHOP, 1, stale, List.of(SharedSummary.linkTo(HUB)), false);
     summaries.add(new SharedSummary.Aged(shared, Duration.ZERO, Duration.ZERO));
 
@@ -339,7 +349,8 @@ final class LeafHealthTest {
     shop.catchingUp = NodeStatus.CatchingUp.NONE.withUnserved(Map.of(HUB, 3));
     HealthVerdict verdict = new Board().look(Rules.findings(shop.facts()), shop.now).verdict();
     NodeSummary waiting =
-        OwnSummary.of("shop", "0.5.0", Roles.LEAF, shop.facts(), verdict, 0, 0, 0);
+        OwnSummary.of(
+            "shop", "0.5.0", Roles.LEAF, shop.facts(), verdict, 0, Optional.empty(), 0, 0);
     var shared = new SharedSummary(SHOP, 1, waiting, List.of(SharedSummary.linkTo(HUB)), false);
     summaries.add(new SharedSummary.Aged(shared, Duration.ZERO, Duration.ZERO));
 

@@ -45,8 +45,10 @@ final class World {
   List<NodeStatus.OtherKey> otherKeys = List.of();
   Optional<Instant> sharedSince = Optional.empty();
   int fullPeers;
+  NodeStatus.HistoryPhase historyPhase = NodeStatus.HistoryPhase.OFF;
   int waiting;
   int pulling;
+  ValidationFacts validation = ValidationFacts.NONE;
   long waitingBytes;
   Optional<Instant> oldest = Optional.empty();
   int dead;
@@ -79,7 +81,6 @@ final class World {
   List<TopicFacts.Unrecovered> unrecovered = List.of();
   String indexProblem = "";
   Map<String, Integer> rejected = Map.of();
-  int unkept;
   List<Facts.Counted> counted = List.of();
   List<Facts.Backlog> backlogs = List.of();
   double filterRate = 0.003;
@@ -99,6 +100,7 @@ final class World {
   Duration clockStep = Duration.ZERO;
   Instant certificateFrom = Instant.EPOCH;
   Optional<Duration> clockLead = Optional.empty();
+  Optional<String> certificateFile = Optional.empty();
   List<NodeEvent.Excluded> refusedForDates = List.of();
   List<Facts.OldPeer> tooOld = List.of();
   Optional<Duration> clockOffset = Optional.of(Duration.ofMillis(3));
@@ -113,6 +115,7 @@ final class World {
   String lastRefusal = "";
   int passedOver;
   String proxyProblem = "";
+  String failedDial = "";
   NodeStatus.CatchingUp catchingUp = NodeStatus.CatchingUp.NONE;
   List<Facts.Unread> unread = List.of();
   List<PeerId> linkedLeaves = List.of();
@@ -302,7 +305,7 @@ final class World {
             peers,
             Map.of(),
             List.of(),
-            NodeStatus.History.NONE,
+            new NodeStatus.History(false, historyPhase, Optional.empty(), 0, 0, 0, 0, 0),
             catchingUp,
             linkedLeaves),
         Optional.of(
@@ -340,6 +343,7 @@ final class World {
             awaitedMembers,
             fileProblems,
             outdatedLists,
+            new Facts.OwnAuthority(certificateFile, List.of()),
             fleeting,
             exposed,
             new ClockFacts(now.plus(clockStep), certificateFrom, clockLead, refusedForDates)),
@@ -360,6 +364,7 @@ final class World {
             passedOver,
             oversized,
             proxyProblem,
+            failedDial,
             tooOld),
         gaps,
         membership,
@@ -379,7 +384,7 @@ final class World {
                 unrecovered),
             values,
             new TreeMap<>(rejected),
-            unkept,
-            counted));
+            counted),
+        validation);
   }
 }

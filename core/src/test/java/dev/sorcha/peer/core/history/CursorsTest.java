@@ -148,7 +148,8 @@ final class CursorsTest {
             false,
             IdHolds.NONE,
             List.of(),
-            Map.of());
+            Map.of(),
+            CatchUpState.HistoryRead.NONE);
     Instant started = NOW.plus(Duration.ofHours(hours));
 
     state.onStarted(
@@ -222,10 +223,14 @@ final class CursorsTest {
     state.save(NOW, new Effects(_ -> new Router.Route.Stream(new LinkId(1), Dialect.OURS)));
     state.onSaved(Optional.of(LogMemory.EMPTY));
 
-    Frame.History.Cursors frame = new CursorFrames(state).forReader(true, false, NOW).getFirst();
+    for (boolean isMember : new boolean[] {true, false}) {
+      var frame = new CursorFrames(state).forReader(isMember, false, NOW).getFirst();
 
-    assertThat(frame.cursors()).isEmpty();
-    assertThat(frame.vouched()).extracting(Frame.History.SharedCursor::log).containsExactly(SOURCE);
+      assertThat(frame.cursors()).isEmpty();
+      assertThat(frame.vouched())
+          .extracting(Frame.History.SharedCursor::log)
+          .containsExactly(SOURCE);
+    }
   }
 
   private static CatchUpState.Cursor cursor(LogPosition position, Instant asOf) {
@@ -236,7 +241,7 @@ final class CursorsTest {
   void hubThatHasPassedOverNothingGivesNoGapToALeafWithAWrongClock() {
     Instant joinedAt = Instant.EPOCH.minusSeconds(60);
     state.onStarted(StoredState.History.NONE, NOW);
-    LeafPages pages = new LeafPages(state, _ -> false);
+    LeafPages pages = new LeafPages(state);
     assertThat(pages.passedOverUntil(joinedAt).time()).isEmpty();
 
     state.times().onPassedOver(NOW);

@@ -1,19 +1,12 @@
 package dev.sorcha.peer.core.members;
 
 import static dev.sorcha.peer.core.Samples.START;
-import static dev.sorcha.peer.core.Samples.events;
 import static dev.sorcha.peer.core.Samples.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.sorcha.peer.core.boundary.Dialect;
-import dev.sorcha.peer.core.boundary.Effects;
-import dev.sorcha.peer.core.boundary.LinkId;
-import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Removal;
-import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
-import dev.sorcha.peer.core.model.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,21 +21,6 @@ final class MembersTest {
   private static final PeerId THIEF = peer(9);
 
   private final Members members = new Members(SELF);
-  private final Effects out = new Effects(new AllLinked());
-
-  /** Every peer has a link with the number of its last digit. */
-  private static final class AllLinked implements Router {
-    @Override
-    public Route route(PeerId peer) {
-      return new Route.Stream(
-          new LinkId(Long.parseLong(peer.hex().substring(60), 16)), Dialect.OURS);
-    }
-
-    @Override
-    public Transport transport(PeerId peer) {
-      return Transport.GRPC_STREAM;
-    }
-  }
 
   private static Removal removal(PeerId peer) {
     return new Removal(peer, "lab-" + peer.hex().charAt(63), "stolen", START, "signed");
@@ -50,10 +28,8 @@ final class MembersTest {
 
   @Test
   void newRemovalIsReportedOnce() {
-    assertThat(members.onRemovals(List.of(removal(THIEF)), out)).containsExactly(removal(THIEF));
-    assertThat(members.onRemovals(List.of(removal(THIEF)), out)).isEmpty();
-    assertThat(events(NodeEvent.MemberRemoved.class, out.written()))
-        .containsExactly(new NodeEvent.MemberRemoved(removal(THIEF), false));
+    assertThat(members.onRemovals(List.of(removal(THIEF)))).containsExactly(removal(THIEF));
+    assertThat(members.onRemovals(List.of(removal(THIEF)))).isEmpty();
   }
 
   /** A full set, whose removals are a second apart. */
@@ -67,26 +43,26 @@ final class MembersTest {
 
   @Test
   void fullSetKeepsTheNewestRemovals() {
-    members.onRemovals(full(10), out);
+    members.onRemovals(full(10));
     Removal newest = new Removal(THIEF, "lab", "left", START.plusSeconds(1_000_000), "signed");
-    assertThat(members.onRemovals(List.of(newest), out)).containsExactly(newest);
+    assertThat(members.onRemovals(List.of(newest))).containsExactly(newest);
     assertThat(members.isRemoved(THIEF)).isTrue();
     assertThat(members.isRemoved(peer(10))).isFalse();
     assertThat(members.usage().used()).isEqualTo(Members.MAX_REMOVED);
 
     // The oldest one does not come back.
     Removal oldest = new Removal(peer(10), "lab", "left", START.plusSeconds(10), "signed");
-    assertThat(members.onRemovals(List.of(oldest), out)).isEmpty();
+    assertThat(members.onRemovals(List.of(oldest))).isEmpty();
     assertThat(members.isRemoved(peer(10))).isFalse();
   }
 
   @Test
   void fullSetsAgreeInAnyOrder() {
     Members other = new Members(FRIEND);
-    members.onRemovals(full(10), out);
-    members.onRemovals(full(15), out);
-    other.onRemovals(full(15), out);
-    other.onRemovals(full(10), out);
+    members.onRemovals(full(10));
+    members.onRemovals(full(15));
+    other.onRemovals(full(15));
+    other.onRemovals(full(10));
     for (int i = 10; i < 15 + Members.MAX_REMOVED; i++) {
       assertThat(List.of(members.isRemoved(peer(i)), other.isRemoved(peer(i))))
           .containsOnly(i >= 15);

@@ -32,7 +32,14 @@ final class BatchTest {
   private void submit(int copies, boolean waitsForRoom, Transaction... transactions) {
     var batch =
         new Input.SubmittedBatch(
-            List.of(transactions), "app", copies, false, TIMEOUT, waitsForRoom, new ReplyTo<>(7));
+            List.of(transactions),
+            "app",
+            copies,
+            false,
+            TIMEOUT,
+            waitsForRoom,
+            Optional.empty(),
+            new ReplyTo<>(7));
     bench.act(
         out -> bench.outbox.intake().onSubmitted(batch, _ -> Optional.empty(), bench.now, out));
   }
@@ -96,6 +103,31 @@ final class BatchTest {
             new Report.Copies(one.id(), true, List.of(B)),
             new Report.Copies(two.id(), true, List.of(A)),
             new Report.Copies(three.id(), true, List.of(A)));
+  }
+
+  @Test
+  void callerCanLearnOfTheLastFsyncBeforeTheCopies() {
+    bench.up(A);
+    var batch =
+        new Input.SubmittedBatch(
+            List.of(one, two),
+            "app",
+            2,
+            true,
+            TIMEOUT,
+            false,
+            Optional.of(new ReplyTo<>(6)),
+            new ReplyTo<>(7));
+    bench.act(
+        out -> bench.outbox.intake().onSubmitted(batch, _ -> Optional.empty(), bench.now, out));
+    commit(one);
+    assertThat(Samples.reports(Report.BatchStored.class, bench.written())).isEmpty();
+
+    commit(two);
+
+    assertThat(Samples.reports(Report.BatchStored.class, bench.written()))
+        .containsExactly(new Report.BatchStored(List.of()));
+    assertThat(answers()).as("the answers, each of which the metrics count").isEmpty();
   }
 
   @Test
@@ -190,7 +222,7 @@ final class BatchTest {
     submit(0, true, two, three);
     var batch =
         new Input.SubmittedBatch(
-            List.of(other), "other", 0, false, TIMEOUT, true, new ReplyTo<>(8));
+            List.of(other), "other", 0, false, TIMEOUT, true, Optional.empty(), new ReplyTo<>(8));
     bench.act(
         out -> bench.outbox.intake().onSubmitted(batch, _ -> Optional.empty(), bench.now, out));
     bench.stored(A, one);

@@ -403,8 +403,8 @@ final class CustodyQueueTest {
     assertThat(bench.told).containsExactly(id(1));
     bench.passes(Duration.ofSeconds(101));
     assertThat(bench.told).contains(id(2));
-    bench.act(
-        out -> bench.outbox.custody().onDeclined(A, id(2), DeclineReason.OTHER, bench.now, out));
+    bench.act(out ->
+        bench.outbox.custody().onDeclined(A, id(2), DeclineReason.OTHER, "", bench.now, out));
     assertThat(bench.outbox.statusOf(id(2), true).stage()).isEqualTo(Report.Stage.DEAD);
   }
 

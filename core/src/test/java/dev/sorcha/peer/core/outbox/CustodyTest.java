@@ -333,6 +333,18 @@ final class CustodyTest {
   }
 
   @Test
+  void peerThatHasOnlyFetchedItMayStillRejectIt() {
+    bench.up(A);
+    bench.up(B);
+    bench.accepts(t);
+    bench.act(_ -> bench.outbox.custody().onFetched(A, t.id(), bench.now));
+    bench.act(_ -> bench.outbox.custody().onFetched(B, t.id(), bench.now));
+    bench.stored(A, t);
+
+    assertThat(bench.status(t).reached()).isOne();
+  }
+
+  @Test
   void receiptGrowsAfterRelease() {
     bench.up(A);
     bench.up(B);

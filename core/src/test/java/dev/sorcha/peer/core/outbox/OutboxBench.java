@@ -164,7 +164,7 @@ final class OutboxBench implements PeerSnapshot {
 
   void declines(PeerId peer, Transaction transaction) {
     act(out ->
-        outbox.custody().onDeclined(peer, transaction.id(), DeclineReason.TOO_LARGE, now, out));
+        outbox.custody().onDeclined(peer, transaction.id(), DeclineReason.TOO_LARGE, "", now, out));
   }
 
   void announces(PeerId peer, Transaction transaction) {

@@ -204,7 +204,7 @@ final class AbsencesTest {
     two.directory.assess(two.out());
     assertThat(two.knows(peer(1))).isFalse();
     assertThat(two.directory.state()).isEqualTo(NetworkState.OFFLINE);
-    assertThat(two.directory.stateReason()).isEqualTo("none of 1 known peers can be reached");
+    assertThat(two.directory.stateReason()).isEqualTo("none of the known peers can be reached");
     two.directory.remove(peer(1), two.out());
     two.directory.assess(two.out());
     assertThat(two.directory.state()).isEqualTo(NetworkState.STANDALONE);

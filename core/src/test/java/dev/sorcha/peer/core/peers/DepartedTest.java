@@ -253,4 +253,24 @@ final class DepartedTest {
         .extracting(entry -> entry.info.id())
         .containsExactly(peer(5), peer(4));
   }
+
+  @Test
+  void operatorsPingReachesADepartedPeer() {
+    bench.conducts.put(peer(1), Conduct.ANSWERS);
+
+    assertThat(bench.directory.onPingAsked(peer(1), bench.now, bench.out())).isTrue();
+
+    bench.passes(Duration.ofSeconds(2));
+    assertThat(bench.knows(peer(1))).isTrue();
+  }
+
+  @Test
+  void operatorsCheckOfAllPeersIncludesTheDepartedOnes() {
+    bench.conducts.put(peer(1), Conduct.ANSWERS);
+
+    assertThat(bench.directory.checkDeparted(bench.now, bench.out())).isEqualTo(1);
+
+    bench.passes(Duration.ofSeconds(2));
+    assertThat(bench.knows(peer(1))).isTrue();
+  }
 }

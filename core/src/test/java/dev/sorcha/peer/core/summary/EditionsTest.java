@@ -33,7 +33,8 @@ final class EditionsTest {
         List.of(),
         new NodeSummary.Figures(outbox, 0, 1, 2, 0, 0, Optional.of(traffic)),
         List.of(lags),
-        0);
+        0,
+        Optional.empty());
   }
 
   private static NodeSummary withLag(long transactions) {
@@ -74,5 +75,22 @@ final class EditionsTest {
     isMetered = true;
     assertThat(isDue(summary(0, 0), 29, summary(50, 0))).isFalse();
     assertThat(isDue(summary(0, 0), 30, summary(50, 0))).isTrue();
+  }
+
+  @Test
+  void newVersionOfATableIsSharedAtThePaceOfABacklog() {
+    NodeSummary before = withTable(1);
+    assertThat(isDue(before, 299, withTable(1))).isFalse();
+    assertThat(isDue(before, 5, withTable(2))).isTrue();
+
+    isMetered = true;
+    assertThat(isDue(before, 29, withTable(2))).isFalse();
+    assertThat(isDue(before, 30, withTable(2))).isTrue();
+  }
+
+  private static NodeSummary withTable(long version) {
+    return summary()
+        .with(
+            new NodeSummary.Tables(List.of(new NodeSummary.TableVersion(7, version, true)), true));
   }
 }

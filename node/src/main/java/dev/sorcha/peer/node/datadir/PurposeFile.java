@@ -34,6 +34,13 @@ public final class PurposeFile {
    * @throws IOException if one is missing, or the file cannot be used
    */
   public static void require(Path dataDir, Set<Purpose> current) throws IOException {
+    if (!check(dataDir, current).equals(current)) {
+      write(dataDir, current);
+    }
+  }
+
+  /** Only checks, and returns the recorded purposes. */
+  public static Set<Purpose> check(Path dataDir, Set<Purpose> current) throws IOException {
     Set<Purpose> recorded = read(dataDir);
     Set<Purpose> missing = EnumSet.noneOf(Purpose.class);
     recorded.stream().filter(purpose -> !current.contains(purpose)).forEach(missing::add);
@@ -45,9 +52,7 @@ public final class PurposeFile {
       throw new IOException(
           missing.stream().map(Purpose::refusal).collect(Collectors.joining("; ")));
     }
-    if (!recorded.equals(current)) {
-      write(dataDir, current);
-    }
+    return recorded;
   }
 
   /** Records a purpose in a folder that the caller has locked. */

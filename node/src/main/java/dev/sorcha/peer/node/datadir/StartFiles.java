@@ -57,8 +57,7 @@ public final class StartFiles {
   /** Returns the files that would prevent a start or an authority's work, each with the reason. */
   public static Map<Path, String> unusableIn(Path dataDir) {
     StartFiles files = new StartFiles(dataDir);
-    // A start completes a pending join or change of the key, which replaces these files.
-    if (!files.has("network/next/ready") && !files.has("network.new/network/network.json")) {
+    if (!haveSuccessors(dataDir)) {
       files.examineIdentity();
     }
     var _ = files.read(PurposeFile.NAME, _ -> PurposeFile.read(dataDir));
@@ -66,6 +65,14 @@ public final class StartFiles {
     var _ = files.read(TokenFile.NAME, TokenFile::read);
     var _ = files.read("api.key", KeyFiles::readKeyPair);
     return files.unusable;
+  }
+
+  /**
+   * Whether a start completes a join or a change of the key, which replaces the identity's files.
+   */
+  public static boolean haveSuccessors(Path dataDir) {
+    return Files.exists(dataDir.resolve("network/next/ready"))
+        || Files.exists(dataDir.resolve("network.new/network/network.json"));
   }
 
   private void examineIdentity() {

@@ -2,12 +2,15 @@ package dev.sorcha.peer.node.engine;
 
 import dev.sorcha.peer.base.loop.EffectHandler;
 import dev.sorcha.peer.core.boundary.AddressSource;
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.net.peerport.wiring.PeerTransport;
 import dev.sorcha.peer.node.history.HistoryService;
 import dev.sorcha.peer.node.logging.Journal;
+import dev.sorcha.peer.node.validation.ValidationQueue;
 import dev.sorcha.peer.store.engine.TransactionStore;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Passes each effect to the adapter that carries it out. */
@@ -15,6 +18,7 @@ public final class EffectDispatcher implements EffectHandler {
 
   private final PeerTransport port;
   private final TransactionStore store;
+  private final Optional<ValidationQueue> validation;
   private final HistoryService history;
   private final Consumer<AddressSource> addresses;
   private final Journal events;
@@ -22,18 +26,21 @@ public final class EffectDispatcher implements EffectHandler {
   EffectDispatcher(
       PeerTransport port,
       TransactionStore store,
+      Optional<ValidationQueue> validation,
       HistoryService history,
       Consumer<AddressSource> addresses,
       Journal events) {
     this.history = history;
     this.port = port;
     this.store = store;
+    this.validation = validation;
     this.addresses = addresses;
     this.events = events;
   }
 
   @Override
   public void onBatchEnded() {
+    validation.ifPresent(ValidationQueue::onBatchEnded);
     store.flushQueue();
     port.flush();
   }
@@ -51,7 +58,7 @@ public final class EffectDispatcher implements EffectHandler {
       case Effect.StopReading(var peer, var time) -> port.stopReading(peer, time);
       case Effect.HangUp(var to, var at) -> port.hangUp(to, at);
       case Effect.OfRelay work -> port.relay(work);
-      case Effect.Save(var change) -> store.enqueue(history.byWallClock(change));
+      case Effect.Save(var change) -> save(history.byWallClock(change));
       case Effect.Load(var id, var reader) -> store.loader().load(id, reader);
       case Effect.CheckStored(var ids) -> store.loader().checkStored(ids);
       case Effect.LoadBodies request -> store.loader().loadBodies(request);
@@ -68,6 +75,14 @@ public final class EffectDispatcher implements EffectHandler {
           store.setPartitionSuspected(false);
         }
       }
+    }
+  }
+
+  private void save(Change change) {
+    if (validation.isPresent()) {
+      validation.get().enqueue(change);
+    } else {
+      store.enqueue(change);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.engine;
 
+import dev.sorcha.peer.api.service.validation.Validation;
 import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.base.config.RetentionSettings;
 import dev.sorcha.peer.base.facts.Gap;
@@ -18,6 +19,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
+import dev.sorcha.peer.core.health.ValidationFacts;
 import dev.sorcha.peer.core.history.HistoryConfig;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.core.model.Capabilities;
@@ -41,6 +43,7 @@ import dev.sorcha.peer.node.history.HistoryService;
 import dev.sorcha.peer.node.history.LeafService;
 import dev.sorcha.peer.node.history.RollbackWatch;
 import dev.sorcha.peer.node.logging.Journal;
+import dev.sorcha.peer.node.validation.ValidationQueue;
 import dev.sorcha.peer.store.RetentionLimits;
 import dev.sorcha.peer.store.StoreConfig;
 import dev.sorcha.peer.store.StoreException;
@@ -54,6 +57,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -70,11 +74,6 @@ import java.util.random.RandomGeneratorFactory;
  */
 public final class Engine {
   public static final String AGENT = "sorcha-peer/" + Version.CURRENT;
-
-  /** An archive node uses the highest limits that the store supports. */
-  private static final long ARCHIVE_MAX_BYTES = 1L << 42;
-
-  private static final long ARCHIVE_MAX_ROWS = 1L << 32;
 
   /** A smaller size counts as this one, which is the smallest segment. */
   private static final long MIN_STORE_BYTES = 1L << 20;
@@ -95,6 +94,7 @@ public final class Engine {
   private final HistorySaver historySaver;
   private final LeafService leaves;
   private final RollbackWatch rollbacks;
+  private final Optional<ValidationQueue> validation;
   private volatile Duration cacheTtl;
 
   /**
@@ -133,6 +133,37 @@ public final class Engine {
     this.historySaver = new HistorySaver(historyFile, host.clock(), () -> cacheTtl);
     this.leaves = new LeafService(historyFile, mailbox::put);
     this.rollbacks = new RollbackWatch(store, historyFile);
+    this.validation =
+        settings.gossip().validates() ? Optional.of(newQueue(dataDir)) : Optional.empty();
+  }
+
+  private ValidationQueue newQueue(Path dataDir) {
+    return new ValidationQueue(
+        new ValidationQueue.Node(
+            dataDir,
+            store,
+            storeConfig(settings),
+            mailbox::put,
+            host.clock(),
+            host.background(),
+            (body, sender, firstSeen) -> {
+              boolean isOld = firstSeen.plus(cacheTtl).isBefore(host.clock().wall().instant());
+              return importBatch(List.of(body), sender, Optional.of(firstSeen).filter(_ -> isOld));
+            }));
+  }
+
+  /** The transactions that wait for a validator. Empty unless the node validates. */
+  public Optional<Validation> validation() {
+    return validation.map(queue -> queue);
+  }
+
+  public ValidationFacts validationFacts() {
+    return validation.map(ValidationQueue::facts).orElse(ValidationFacts.NONE);
+  }
+
+  /** The bytes of the bodies that wait for the validator or the disk. Takes no lock. */
+  public long savingBytes() {
+    return store.savingBytes() + (validation.isPresent() ? validation.get().waitingBytes() : 0);
   }
 
   /** Writes the progress that has waited, after the event loop has stopped. */
@@ -259,6 +290,17 @@ public final class Engine {
 
   /** Creates the core, which takes from leaves only envelopes that name this network. */
   public PeerCore newCore(NodeConfig config, String network, KnownSignatures verified) {
+    return newCore(config, network, Set.of(network), verified);
+  }
+
+  /**
+   * The same for a node whose topics accept further names of the network.
+   *
+   * @param accepted all of those names; their envelopes need no verdict
+   */
+  public PeerCore newCore(
+      NodeConfig config, String network, Set<String> accepted, KnownSignatures verified) {
+    validation.ifPresent(queue -> queue.exemptEnvelopes(accepted, verified));
     return new PeerCore(config, new NetworkEnvelopes(network, verified), host.random());
   }
 
@@ -287,7 +329,7 @@ public final class Engine {
         host.clock(),
         mailbox,
         core,
-        new EffectDispatcher(transport, store, history, addresses, journal),
+        new EffectDispatcher(transport, store, validation, history, addresses, journal),
         (input, effects) -> {
           if (input instanceof Input.TimerFired) {
             history.checkClock();
@@ -338,12 +380,7 @@ public final class Engine {
                         settings.cacheTtl(), retention.othersBytes(), retention.othersCount()))
                 .own(new RetentionLimits(ownAge, retention.ownBytes(), retention.ownCount())));
     if (retention.archive()) {
-      limited =
-          limited.with(it ->
-              it.maxBytes(ARCHIVE_MAX_BYTES)
-                  .maxRows(ARCHIVE_MAX_ROWS)
-                  .peers(RetentionLimits.ALL)
-                  .own(RetentionLimits.ALL));
+      limited = limited.keepingAll();
     } else if (retention.sizeBytes() > 0) {
       limited = sized(limited, retention.sizeBytes(), Runtime.getRuntime().maxMemory());
     }

@@ -64,7 +64,7 @@ public final class Reloads {
       apply();
     }
     journal.happened(EventLines.action("config reload", summary(result)));
-    return result;
+    return result.withDefaultsOf(before.origins(), settings.origins());
   }
 
   /** Passes the settings in force, and the current bootstrap nodes, to the store and the core. */

@@ -48,7 +48,7 @@ public final class Storage {
       return new Facts.Databases(
           queueFile.toString(),
           configured.toString(),
-          unused.stream().filter(DatabaseLocation::exists).map(Path::toString).toList());
+          unused.stream().filter(DatabaseLocation::holdsTransactions).map(Path::toString).toList());
     }
   }
 
@@ -72,7 +72,8 @@ public final class Storage {
       Consumer<List<Delivery>> committed)
       throws StoreException {
 
-    Consumer<Input> sink = result -> forward(result, context.mailbox(), traced);
+    boolean awaitsCommits = traced || settings.gossip().validates();
+    Consumer<Input> sink = result -> forward(result, context.mailbox(), awaitsCommits);
     StoreConfig config = Engine.storeConfig(settings);
     Path configured = settings.queueFile();
     DatabaseLocation location = DatabaseLocation.of(dataDir);
@@ -88,16 +89,17 @@ public final class Storage {
     String contents =
         lost > 0
             ? "the database of earlier runs is missing; sequences continue after " + lost
-            : store.lastSequence() + " deliveries";
+            : "last sequence " + store.lastSequence();
     context.log().stage("store", lost > 0 ? "NEW" : "ok", queueFile + "  " + contents);
     return new Opened(store, queueFile, configured, location.unused(queueFile, configured));
   }
 
   /**
-   * Only tracing must learn at once that a relayed body was saved, so otherwise the loop sleeps on.
+   * Only tracing, and a node that relays nothing unjudged, must learn at once that a relayed body
+   * was saved. Otherwise the loop sleeps on.
    */
-  private static void forward(Input result, Mailbox mailbox, boolean traced) {
-    if (!traced
+  private static void forward(Input result, Mailbox mailbox, boolean awaitsCommits) {
+    if (!awaitsCommits
         && result instanceof Input.Committed(var answers)
         && answers.stream().allMatch(it -> it instanceof Input.Kept kept && !kept.flushed())) {
       mailbox.putQuietly(result);

@@ -2,16 +2,24 @@ package dev.sorcha.peer.node.enrollment;
 
 import dev.sorcha.peer.base.config.JoinSettings;
 import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.base.lifecycle.StageException;
 import dev.sorcha.peer.base.lifecycle.StageLog;
+import dev.sorcha.peer.net.keys.KeyFiles;
 import dev.sorcha.peer.net.network.Invitation;
+import dev.sorcha.peer.net.network.PrivateNetwork;
 import dev.sorcha.peer.net.network.SeenInvitations;
+import dev.sorcha.peer.net.network.authority.Authority;
+import dev.sorcha.peer.net.network.authority.RootCertificates;
+import dev.sorcha.peer.node.datadir.StartFiles;
 import dev.sorcha.peer.node.enrollment.JoinException.Reason;
 import dev.sorcha.peer.node.enrollment.Joining.Standing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,10 +46,7 @@ public final class JoinAtStart {
       return;
     }
     try {
-      Optional<String> conflict = join.conflict();
-      if (conflict.isPresent()) {
-        throw new IOException(conflict.get());
-      }
+      var _ = check(dataDir, settings.security());
       Joining joining = new Joining(dataDir, settings.security(), clock);
       if (join.authorityKey().isPresent()) {
         withAuthorityKey(joining, settings.name(), join, log);
@@ -58,8 +63,51 @@ public final class JoinAtStart {
     }
   }
 
+  /**
+   * Refuses what is wrong whatever the authority would answer. It writes nothing.
+   *
+   * @return whether the node has yet to become a member
+   */
+  public static boolean check(Path dataDir, SecuritySettings settings) throws IOException {
+    JoinSettings join = settings.join();
+    if (join.equals(JoinSettings.NONE)) {
+      return false;
+    }
+    Optional<String> conflict = join.conflict();
+    if (conflict.isPresent()) {
+      throw new IOException(conflict.get());
+    }
+    Optional<PrivateNetwork> network = PrivateNetwork.of(dataDir);
+    if (join.authorityKey().isPresent()) {
+      for (Path file :
+          List.of(join.authorityKey().get(), join.authorityCertificate().orElseThrow())) {
+        if (!Files.isReadable(file)) {
+          throw new IOException(
+              file
+                  + " does not exist or cannot be read (correct Security.AuthorityKey and"
+                  + " Security.AuthorityCertificate)");
+        }
+      }
+      X509Certificate root =
+          KeyFiles.readCertificates(join.authorityCertificate().orElseThrow()).getFirst();
+      var _ =
+          Authority.open(
+              RootCertificates.networkOf(root),
+              join.authorityKey().get(),
+              root,
+              settings.caPassphrase().toCharArray());
+    } else {
+      Optional<String> line =
+          invitation(join, network.isPresent() || StartFiles.haveSuccessors(dataDir));
+      if (line.isPresent()) {
+        Joining.requireCompatible(network, settings, Joining.parse(line.get()).network());
+      }
+    }
+    return network.isEmpty();
+  }
+
   /** Returns the configured invitation. A member's operator may have deleted its file. */
-  public static Optional<String> invitation(JoinSettings join, boolean member) throws IOException {
+  private static Optional<String> invitation(JoinSettings join, boolean member) throws IOException {
     if (join.invitationFile().isEmpty()) {
       return join.invitation();
     }

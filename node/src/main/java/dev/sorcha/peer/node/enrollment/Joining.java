@@ -102,6 +102,12 @@ public final class Joining {
 
   /** Refuses a network in which the node could not start, before an invitation is spent on it. */
   void requireCompatible(String name) throws JoinException {
+    requireCompatible(network, settings, name);
+  }
+
+  static void requireCompatible(
+      Optional<PrivateNetwork> network, SecuritySettings settings, String name)
+      throws JoinException {
     if (network.isPresent() && !network.get().about().name().equals(name)) {
       throw refused(
           "this node belongs to network '%s' and cannot join '%s' (use another data folder)"

@@ -66,9 +66,7 @@ public final class OwnCertificates {
       return network.get().own().getFirst();
     }
     if (settings.certificate().isPresent()) {
-      return NodeIdentity.load(
-              settings.certificate().get(), settings.certificatePassword().toCharArray(), dataDir)
-          .certificate();
+      return NodeIdentity.read(dataDir, settings).certificate();
     }
     Path file = dataDir.resolve("node.crt");
     if (!Files.exists(file)) {

@@ -3,21 +3,19 @@ package dev.sorcha.peer.node.health;
 import dev.sorcha.peer.base.config.ConfigException;
 import dev.sorcha.peer.base.config.Exposure;
 import dev.sorcha.peer.base.config.FrontEndSettings;
-import dev.sorcha.peer.base.config.JoinSettings;
 import dev.sorcha.peer.base.config.ListenerSettings;
 import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.base.config.SecuritySettings;
+import dev.sorcha.peer.base.facts.Admission;
 import dev.sorcha.peer.base.lifecycle.Errors;
 import dev.sorcha.peer.base.lifecycle.OpenParts;
 import dev.sorcha.peer.client.internal.Pem;
 import dev.sorcha.peer.core.health.TransactionRules;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.net.keys.KeyFiles;
-import dev.sorcha.peer.net.network.PrivateNetwork;
+import dev.sorcha.peer.net.keys.NodeIdentity;
+import dev.sorcha.peer.net.tls.TrustRules;
 import dev.sorcha.peer.net.trust.NetworkSetup;
-import dev.sorcha.peer.node.enrollment.JoinAtStart;
-import dev.sorcha.peer.node.enrollment.JoinException;
-import dev.sorcha.peer.node.enrollment.Joining;
 import dev.sorcha.peer.store.disk.FileNames;
 import dev.sorcha.peer.store.peers.PeersFile;
 import java.io.IOException;
@@ -33,11 +31,10 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Faults of a configuration whose values are valid: missing files, expired certificates, ports in
- * use. Finding them changes no file and asks no other machine.
+ * Faults of a configuration that need not prevent a start, such as expired certificates and ports
+ * in use. Finding them changes no file and asks no other machine.
  */
 public final class ConfigWarnings {
 
@@ -61,13 +58,7 @@ public final class ConfigWarnings {
   public static List<String> of(NodeSettings settings, boolean running, InstantSource clock) {
     ConfigWarnings warnings = new ConfigWarnings(settings, clock);
     warnings.found.addAll(settings.notInForce());
-    warnings.folder("DataDir", settings.dataDir());
-    warnings.folder(
-        "OfflineMode.PersistencePath",
-        Optional.ofNullable(settings.queueFile().toAbsolutePath().getParent())
-            .orElse(settings.dataDir()));
     warnings.security();
-    warnings.join();
     warnings.listeners();
     warnings.frontEnds();
     Optional<Exposure> exposure = warnings.exposure();
@@ -76,19 +67,6 @@ public final class ConfigWarnings {
     }
     warnings.peers();
     return List.copyOf(warnings.found);
-  }
-
-  /** The node creates missing folders, but only where it may write. */
-  private void folder(String key, Path folder) {
-    Path existing = folder.toAbsolutePath();
-    while (existing.getParent() != null && !Files.exists(existing)) {
-      existing = existing.getParent();
-    }
-    if (!Files.isDirectory(existing)) {
-      found.add("%s: %s is not a folder".formatted(key, existing));
-    } else if (!Files.isWritable(existing)) {
-      found.add("%s: this user may not write in %s".formatted(key, existing));
-    }
   }
 
   private void frontEnds() {
@@ -109,27 +87,27 @@ public final class ConfigWarnings {
                 security.certificatePassword(),
                 "Security.CertificatePassword"));
     security.trustedCas().ifPresent(file -> certificates("Security.TrustedCAs", file, "", ""));
-    security.allowedPeers().ifPresent(file -> readable("Security.AllowedPeers", file));
-    security.revocations().ifPresent(file -> readable("Security.RevocationList", file));
+    security
+        .join()
+        .authorityCertificate()
+        .ifPresent(file -> certificates("Security.AuthorityCertificate", file, "", ""));
     try {
-      // A missing file has its warning, and would only get another one.
-      boolean present =
-          Stream.of(security.trustedCas(), security.allowedPeers(), security.revocations())
-              .flatMap(Optional::stream)
-              .allMatch(ConfigWarnings::isReadable);
-      if (present && PrivateNetwork.of(settings.dataDir()).isEmpty()) {
-        NetworkSetup.rules(security, clock)
+      if (security.trustedCas().isPresent()) {
+        TrustRules rules = NetworkSetup.rules(settings.dataDir(), security, clock);
+        rules
             .outdatedRevocationLists()
             .forEach(line -> found.add("Security.RevocationList: " + line));
-        if (security.trustedCas().isPresent()) {
-          misplacedLists(security.trustedCas().get());
+        misplacedLists(security.trustedCas().get());
+        if (security.certificate().isPresent()
+            && rules.judge(NodeIdentity.read(settings.dataDir(), security).chain())
+                instanceof Admission.Refused refused) {
+          found.add(
+              "Security.CertificatePath: peers with the same authorities would refuse this node: "
+                  + refused.detail());
         }
       }
-    } catch (IOException unusable) {
-      String problem = String.valueOf(unusable.getMessage());
-      if (found.stream().noneMatch(line -> line.endsWith(problem))) {
-        found.add(problem);
-      }
+    } catch (IOException _) {
+      // That prevents a start, so it is reported as an error.
     }
   }
 
@@ -144,26 +122,6 @@ public final class ConfigWarnings {
     }
   }
 
-  private void join() {
-    JoinSettings join = settings.security().join();
-    join.authorityKey().ifPresent(file -> readable("Security.AuthorityKey", file));
-    join.authorityCertificate()
-        .ifPresent(file -> certificates("Security.AuthorityCertificate", file, "", ""));
-    try {
-      Optional<String> line =
-          JoinAtStart.invitation(join, Files.exists(settings.dataDir().resolve("network")));
-      if (line.isPresent()) {
-        var _ = Joining.parse(line.get());
-      }
-    } catch (JoinException malformed) {
-      found.add(
-          (join.invitation().isPresent() ? "Security.Invitation: " : "Security.InvitationFile: ")
-              + malformed.getMessage());
-    } catch (IOException unreadable) {
-      found.add(String.valueOf(unreadable.getMessage()));
-    }
-  }
-
   private void listeners() {
     ListenerSettings listeners = settings.listeners();
     listeners
@@ -174,28 +132,9 @@ public final class ConfigWarnings {
                 file,
                 listeners.certificatePassword(),
                 "Api.CertificatePassword"));
-    listeners.key().ifPresent(file -> readable("Api.KeyPath", file));
-    listeners.tokens().ifPresent(file -> readable("Api.Tokens", file));
-  }
-
-  private static boolean isReadable(Path file) {
-    return Files.isReadable(file) && !Files.isDirectory(file);
-  }
-
-  private boolean readable(String key, Path file) {
-    boolean readable = isReadable(file);
-    if (!readable) {
-      found.add(
-          "%s: %s %s"
-              .formatted(key, file, Files.exists(file) ? "cannot be read" : "does not exist"));
-    }
-    return readable;
   }
 
   private void certificates(String key, Path file, String password, String passwordKey) {
-    if (!readable(key, file)) {
-      return;
-    }
     try {
       for (X509Certificate one : KeyFiles.readCertificates(file, password, passwordKey)) {
         Instant end = one.getNotAfter().toInstant();
@@ -209,25 +148,24 @@ public final class ConfigWarnings {
                       end));
         }
       }
-    } catch (IOException unusable) {
-      found.add(key + ": " + unusable.getMessage());
+    } catch (IOException _) {
+      // That prevents a start, so it is reported as an error.
     }
   }
 
-  /** It depends on the data folder, which may be on another machine, so a refusal is no error. */
+  /** Empty if the start would be refused. */
   private Optional<Exposure> exposure() {
     Path file = settings.dataDir().resolve(FileNames.PEERS);
-    PeersFile.Known known = isReadable(file) ? PeersFile.load(file) : PeersFile.Known.NOBODY;
+    PeersFile.Known known = Files.isReadable(file) ? PeersFile.load(file) : PeersFile.Known.NOBODY;
     boolean isMember = Files.exists(settings.dataDir().resolve("network"));
     try {
       return Optional.of(Exposure.of(settings, isMember, known.pins(), known.peers()));
-    } catch (ConfigException undecided) {
-      found.addAll(undecided.problems());
+    } catch (ConfigException _) {
       return Optional.empty();
     }
   }
 
-  /** Binds all ports at once, so that two keys with the same port are found, too. */
+  /** Finds the ports that another program uses. */
   private void ports(Exposure exposure) {
     ListenerSettings listeners = settings.listeners();
     try (OpenParts bound = new OpenParts()) {

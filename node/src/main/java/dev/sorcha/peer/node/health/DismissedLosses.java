@@ -29,6 +29,7 @@ final class DismissedLosses {
 
   private static final String LOSS = "loss ";
   private static final String GAP = "gap ";
+  private static final String HISTORY = "incomplete history";
 
   private final Path file;
   private volatile Set<String> lines;
@@ -48,17 +49,28 @@ final class DismissedLosses {
 
   /** Sets the dismissed losses. Returns after the fsync. */
   void setLosses(List<Loss> losses) throws IOException {
-    save(losses.stream().map(DismissedLosses::line), GAP);
+    save(losses.stream().map(DismissedLosses::line), LOSS);
   }
 
   /** Sets the dismissed gaps. Returns after the fsync. */
   void setGaps(List<KnownGaps.Entry> gaps) throws IOException {
-    save(gaps.stream().map(DismissedLosses::line), LOSS);
+    save(gaps.stream().map(DismissedLosses::line), GAP);
   }
 
-  private synchronized void save(Stream<String> replacement, String keptKind) throws IOException {
+  boolean acceptsIncompleteHistory() {
+    return lines.contains(HISTORY);
+  }
+
+  /** Returns after the fsync. */
+  void acceptIncompleteHistory() throws IOException {
+    save(Stream.of(HISTORY), HISTORY);
+  }
+
+  private synchronized void save(Stream<String> replacement, String kind) throws IOException {
     List<String> next =
-        Stream.concat(replacement, lines.stream().filter(line -> line.startsWith(keptKind)))
+        Stream.concat(
+                replacement,
+                lines.stream().filter(line -> !line.isEmpty() && !line.startsWith(kind)))
             .sorted()
             .toList();
     PrivateFile.write(file, String.join("\n", next) + "\n");

@@ -5,19 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.sorcha.peer.base.facts.DisplayNames;
 import dev.sorcha.peer.base.files.PrivateFile;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * {@value #NAME} in the data folder, with a peer ID and a name on each line. It keeps the display
- * names of members that are away when this node restarts. It is only a cache, so the node ignores
- * what it cannot read or write. Thread-safe.
+ * {@value #NAME} in the data folder, with a peer ID and a name on each line. It keeps the names
+ * that peers gave themselves, for those that are away when this node restarts. It is only a cache,
+ * so the node ignores what it cannot read or write. Thread-safe.
  */
 final class DisplayNameFile {
 
@@ -25,6 +27,9 @@ final class DisplayNameFile {
 
   /** Room for the longest names of more members than the 2,000 that have summaries. */
   private static final int MAX_BYTES = 1 << 20;
+
+  /** More than the absent peers that a node lists. */
+  static final int MAX_CLAIMS = 256;
 
   private final Path file;
   private final ReentrantLock writing = new ReentrantLock();
@@ -55,8 +60,32 @@ final class DisplayNameFile {
         all.putIfAbsent(id, name);
       }
     });
+    save(kept);
+    return all;
+  }
+
+  /**
+   * The same outside a private network. At the limit, the name of an absent peer makes room for a
+   * present one's, but never that of another present peer.
+   */
+  Map<PeerId, String> complete(Map<PeerId, String> claimed) {
+    Map<PeerId, String> before = saved;
+    Map<PeerId, String> all = new LinkedHashMap<>(claimed);
+    before.forEach((id, name) -> all.putIfAbsent(id, PeerName.printable(name)));
+    Map<PeerId, String> kept = new TreeMap<>();
+    all.keySet().stream()
+        .sorted(
+            Comparator.<PeerId, Boolean>comparing(id -> !claimed.containsKey(id))
+                .thenComparing(id -> !before.containsKey(id)))
+        .limit(MAX_CLAIMS)
+        .forEach(id -> kept.put(id, PeerName.printable(all.getOrDefault(id, ""))));
+    save(kept);
+    return all;
+  }
+
+  private void save(Map<PeerId, String> kept) {
     // A slow disk delays only one caller.
-    if (!kept.equals(before) && writing.tryLock()) {
+    if (!kept.equals(saved) && writing.tryLock()) {
       try {
         saved = kept;
         write(kept);
@@ -64,7 +93,6 @@ final class DisplayNameFile {
         writing.unlock();
       }
     }
-    return all;
   }
 
   private void write(Map<PeerId, String> names) {

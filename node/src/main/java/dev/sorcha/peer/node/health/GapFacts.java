@@ -33,7 +33,8 @@ final class GapFacts {
         describe(recent, true),
         describe(recent, false),
         cursorProblem,
-        losses.stream().filter(dismissed::contains).toList());
+        losses.stream().filter(dismissed::contains).toList(),
+        dismissed.acceptsIncompleteHistory());
   }
 
   /** Dismisses the certain or the possible gaps. One that awaits a repair was not reported yet. */

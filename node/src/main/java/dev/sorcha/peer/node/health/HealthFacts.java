@@ -23,6 +23,7 @@ import dev.sorcha.peer.core.model.Transport;
 import dev.sorcha.peer.core.peers.MembershipConfig;
 import dev.sorcha.peer.net.network.LocalMember;
 import dev.sorcha.peer.net.network.MemberStatus;
+import dev.sorcha.peer.net.tls.SharedLists;
 import dev.sorcha.peer.store.engine.TransactionStore;
 import dev.sorcha.peer.topics.order.Origin;
 import dev.sorcha.peer.values.Table;
@@ -85,14 +86,17 @@ final class HealthFacts {
    * Dismisses the losses behind a finding. The result describes exactly those, because both come
    * from the same facts.
    */
-  Optional<Finding> dismiss(FindingCode code) throws IOException {
+  Optional<Finding> dismiss(FindingCode code, Optional<String> cause) throws IOException {
     KnownGaps gaps = node.store().gaps();
     Facts facts = gather(gaps);
     Optional<Finding> finding =
-        Rules.findings(facts).stream().filter(it -> it.code() == code).findFirst();
+        Rules.findings(facts).stream()
+            .filter(it -> it.code() == code && cause.map(it.cause()::equals).orElse(true))
+            .findFirst();
     if (finding.isPresent()) {
       switch (code) {
         case HISTORY_LOST -> dismissed.setLosses(losses(facts.status()));
+        case HISTORY_INCOMPLETE -> dismissed.acceptIncompleteHistory();
         case DELIVERY_GAP -> GapFacts.dismiss(gaps, /* certain= */ true, dismissed);
         case DELIVERY_UNCERTAIN -> GapFacts.dismiss(gaps, /* certain= */ false, dismissed);
         default -> throw new IllegalArgumentException(code.word() + " cannot be dismissed");
@@ -133,8 +137,8 @@ final class HealthFacts {
             node.topics().facts(),
             node.values().map(this::factsOf).orElse(ValueFacts.NONE),
             new TreeMap<>(subscribers.rejected()),
-            store.rejections().unkept(),
-            subscribers.counted()));
+            subscribers.counted()),
+        node.validation().get());
   }
 
   private ValueFacts factsOf(Values values) {
@@ -238,6 +242,14 @@ final class HealthFacts {
         Stream.concat(node.trust().fileProblems().stream(), node.listeners().problems().stream())
             .toList(),
         node.network().tls().rules().outdatedRevocationLists(),
+        new Facts.OwnAuthority(
+            node.settings()
+                .get()
+                .security()
+                .certificate()
+                .filter(_ -> node.trust().member().isEmpty())
+                .map(Path::toString),
+            node.network().tls().rules().sharedLists().map(SharedLists::dates).orElse(List.of())),
         ephemeralDiskType,
         exposed(),
         new ClockFacts(

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.health;
 import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.base.loop.EventLoop;
 import dev.sorcha.peer.core.health.Facts;
+import dev.sorcha.peer.core.health.ValidationFacts;
 import dev.sorcha.peer.net.peering.PeerNetwork;
 import dev.sorcha.peer.net.trust.TrustMaintenance;
 import dev.sorcha.peer.store.disk.DataDirectory;
@@ -31,4 +32,5 @@ public record HealthSources(
     PeerObservations observations,
     ListenerFiles listeners,
     NameDirectory names,
-    SummaryExchange summaries) {}
+    SummaryExchange summaries,
+    Supplier<ValidationFacts> validation) {}

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,7 @@ public final class NameDirectory {
   private final PeerId self;
   private final TrustRules rules;
   private final Supplier<Optional<Roster>> roster;
+  private final Supplier<Map<PeerId, String>> remembered;
   private final Supplier<Map<PeerId, String>> summarised;
   private final DisplayNameFile saved;
   private volatile PeerNames latest = PeerNames.NONE;
@@ -31,18 +33,21 @@ public final class NameDirectory {
 
   /**
    * @param roster supplies the members of the private network, if there is one
+   * @param remembered supplies the names in all certificates that this node has ever accepted
    * @param summarised supplies the names in the summaries, which also come from distant nodes
    */
   public NameDirectory(
       PeerId self,
       TrustRules rules,
       Supplier<Optional<Roster>> roster,
+      Supplier<Map<PeerId, String>> remembered,
       Supplier<Map<PeerId, String>> summarised,
       Path dataDir) {
     this.self = self;
     this.rules = rules;
     this.saved = new DisplayNameFile(dataDir);
     this.roster = roster;
+    this.remembered = remembered;
     this.summarised = summarised;
   }
 
@@ -54,9 +59,17 @@ public final class NameDirectory {
         roster
             .get()
             .map(members -> namesOf(members, claims))
-            .orElseGet(() -> PeerNames.of(inCertificates(), claims));
+            .orElseGet(() -> withCertificates(withSaved(claims)));
     latest = names;
     return names;
+  }
+
+  private Map<PeerId, String> withSaved(Map<PeerId, String> claims) {
+    Map<PeerId, String> others = new LinkedHashMap<>(claims);
+    others.remove(self);
+    Map<PeerId, String> all = new LinkedHashMap<>(claims);
+    saved.complete(others).forEach(all::putIfAbsent);
+    return all;
   }
 
   private PeerNames namesOf(Roster members, Map<PeerId, String> claimed) {
@@ -71,12 +84,30 @@ public final class NameDirectory {
   }
 
   /**
-   * This node's own name counts as certified only in a private network, even if it dials itself.
+   * This node's own name counts as certified only in a private network, even if it dials itself. A
+   * former peer keeps its name until another key has it.
    */
-  private Map<PeerId, String> inCertificates() {
-    Map<PeerId, String> names = new LinkedHashMap<>(rules.certifiedNames());
+  private PeerNames withCertificates(Map<PeerId, String> claims) {
+    Map<PeerId, String> names = new LinkedHashMap<>();
+    Map<PeerId, String> displayNames = new LinkedHashMap<>();
+    rules
+        .certifiedNames()
+        .forEach((id, name) -> {
+          names.put(id, name.text());
+          displayNames.put(id, name.displayName());
+        });
+    Set<String> taken = Set.copyOf(names.values());
+    remembered
+        .get()
+        .forEach((id, name) -> {
+          if (id.equals(self)) {
+            claims.put(self, name);
+          } else if (!taken.contains(name)) {
+            names.putIfAbsent(id, name);
+          }
+        });
     names.remove(self);
-    return names;
+    return PeerNames.of(names, claims).withDisplayNames(displayNames);
   }
 
   /** Returns the names as of the last health check, or newer ones. It does not block. */

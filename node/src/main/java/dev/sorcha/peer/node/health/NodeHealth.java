@@ -6,6 +6,7 @@ import dev.sorcha.peer.base.facts.Subscriber;
 import dev.sorcha.peer.base.lifecycle.StartContext;
 import dev.sorcha.peer.base.lifecycle.StopSignal;
 import dev.sorcha.peer.base.loop.IdleThrottle;
+import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.Finding;
 import dev.sorcha.peer.core.health.FindingCode;
@@ -21,6 +22,7 @@ import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.engine.TransactionStore;
 import dev.sorcha.peer.topics.Topics;
 import dev.sorcha.peer.topics.index.TopicBacklog;
+import dev.sorcha.peer.values.Values;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -63,7 +65,6 @@ public final class NodeHealth implements HealthProbes {
             store.subscribers()::all,
             subscriber -> count(subscriber, store, node.topics()),
             () -> store.rejections().counts(false),
-            store.rejections()::failures,
             store.rejections()::counted,
             context.clock(),
             monitoring.metrics()::subscribersLag);
@@ -82,7 +83,15 @@ public final class NodeHealth implements HealthProbes {
                   .metrics()
                   .onLeavesCounted(facts.leaves().size(), facts.status().leaves().size());
               journal.onHealthChecked(result);
-              node.summaries().onChecked(facts, result.verdict(), node.network().port().traffic());
+              node.summaries()
+                  .onChecked(
+                      facts,
+                      result.verdict(),
+                      node.network().port().traffic(),
+                      node.store().inventory(),
+                      node.values()
+                          .map(it -> it.versions().reported())
+                          .orElse(NodeSummary.Tables.NONE));
             });
     context.parts().add(monitor);
     // Without local listeners, only other nodes or a collector could read the results.
@@ -90,7 +99,11 @@ public final class NodeHealth implements HealthProbes {
         || node.summaries().isSharing()
         || monitoring.isExporting()) {
       BooleanSupplier isIdle = () -> context.mailbox().isCoreIdle() && !subscribers.hasBacklog();
-      LongSupplier changes = () -> store.subscribers().editCount() + node.topics().lastPosition();
+      LongSupplier changes =
+          () ->
+              store.subscribers().editCount()
+                  + node.topics().lastPosition()
+                  + node.values().map(Values::changeCount).orElse(0L);
       monitor.start(new IdleThrottle(isIdle, changes, System::nanoTime));
       subscribers.start(new IdleThrottle(isIdle, changes, System::nanoTime));
     }
@@ -119,7 +132,7 @@ public final class NodeHealth implements HealthProbes {
    *
    * @return the finding; empty if the node did not have it
    */
-  public CompletableFuture<Optional<Finding>> dismiss(FindingCode code) {
+  public CompletableFuture<Optional<Finding>> dismiss(FindingCode code, Optional<String> cause) {
     if (!isDismissing.compareAndSet(false, true)) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("another dismissal is in progress; try again"));
@@ -127,13 +140,14 @@ public final class NodeHealth implements HealthProbes {
     // A stalled disk would occupy the carrier of the caller's virtual thread. The copy keeps a
     // cancellation from skipping the task.
     return CompletableFuture.supplyAsync(
-            () -> dismissNow(code), Thread.ofPlatform().daemon().name("health-dismiss")::start)
+            () -> dismissNow(code, cause),
+            Thread.ofPlatform().daemon().name("health-dismiss")::start)
         .copy();
   }
 
-  private Optional<Finding> dismissNow(FindingCode code) {
+  private Optional<Finding> dismissNow(FindingCode code, Optional<String> cause) {
     try {
-      Optional<Finding> dismissed = facts.dismiss(code);
+      Optional<Finding> dismissed = facts.dismiss(code, cause);
       monitor.checkNow();
       return dismissed;
     } catch (IOException failure) {

@@ -71,6 +71,7 @@ public final class PeerObservations {
   private long latestSecond;
   private Optional<Facts.Oversized> oversized = Optional.empty();
   private String address = "";
+  private String failedDial = "";
   private Optional<Facts.AddressChange> addressChange = Optional.empty();
 
   /**
@@ -145,7 +146,7 @@ public final class PeerObservations {
     switch (event) {
       case NodeEvent.DialFailed(var at, var failure) -> {
         failed(input, at.toString(), Optional.empty(), failure);
-        trackProxy(at, failure);
+        onDialFailed(at, failure);
       }
       case NodeEvent.CheckFailed(var peer, var failures, var failure) ->
           failed(
@@ -205,7 +206,8 @@ public final class PeerObservations {
     }
   }
 
-  private synchronized void trackProxy(PeerAddress at, Failure failure) {
+  private synchronized void onDialFailed(PeerAddress at, Failure failure) {
+    failedDial = at + ", " + failure;
     if (failure.kind() != Failure.Kind.PROXY && !ProxyErrors.isAboutAuthentication(failure)) {
       proxyFailures.remove(at.toString());
       return;
@@ -240,6 +242,7 @@ public final class PeerObservations {
     refusals.remove(at.toString());
     handshakes.remove(at.toString());
     proxyFailures.clear();
+    failedDial = "";
   }
 
   /** A peer proved its key somewhere, or an operator removed it. */
@@ -304,6 +307,7 @@ public final class PeerObservations {
         recent,
         oversized,
         proxyFailures.isEmpty() ? "" : proxyFailures.lastEntry().getValue().detail(),
+        failedDial,
         membership.tooOld(clock.instant()));
   }
 }

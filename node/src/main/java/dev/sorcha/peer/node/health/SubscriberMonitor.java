@@ -31,7 +31,6 @@ final class SubscriberMonitor implements AutoCloseable {
   private final Subscribers subscribers;
   private final Counter counter;
   private final RejectionCounts rejections;
-  private final RejectionCounts failures;
   private final RejectionsWithoutCopy withoutCopy;
 
   private final InstantSource clock;
@@ -41,7 +40,6 @@ final class SubscriberMonitor implements AutoCloseable {
   private Map<String, Watched> watched = new HashMap<>();
 
   private volatile Map<String, Integer> rejected = Map.of();
-  private volatile Map<String, Integer> failed = Map.of();
   private volatile List<Facts.Counted> counted = List.of();
   private volatile List<Facts.Backlog> backlogs = List.of();
   private volatile boolean hasBacklog;
@@ -96,14 +94,12 @@ final class SubscriberMonitor implements AutoCloseable {
       Subscribers subscribers,
       Counter counter,
       RejectionCounts rejections,
-      RejectionCounts failures,
       RejectionsWithoutCopy withoutCopy,
       InstantSource clock,
       Consumer<List<Facts.Backlog>> lags) {
     this.subscribers = subscribers;
     this.counter = counter;
     this.rejections = rejections;
-    this.failures = failures;
     this.withoutCopy = withoutCopy;
 
     this.clock = clock;
@@ -126,9 +122,9 @@ final class SubscriberMonitor implements AutoCloseable {
     return hasBacklog;
   }
 
-  /** Returns the number of kept rejections of each subscriber, without deliberate verdicts. */
+  /** Returns the number of kept rejections of each subscriber. */
   Map<String, Integer> rejected() {
-    return failed;
+    return rejected;
   }
 
   /** Returns the rejections without a copy, the highest count first. */
@@ -166,7 +162,6 @@ final class SubscriberMonitor implements AutoCloseable {
         current.put(each.name(), count(each, now));
       }
       rejected = current.isEmpty() ? Map.of() : rejections.counts();
-      failed = rejected.isEmpty() ? Map.of() : failures.counts();
       counted =
           current.isEmpty()
               ? List.of()

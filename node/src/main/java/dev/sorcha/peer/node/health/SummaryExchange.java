@@ -4,18 +4,22 @@ import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.base.loop.Mailbox;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.SummaryAudience;
+import dev.sorcha.peer.core.health.ArchiveMatches;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.OwnSummary;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Roles;
 import dev.sorcha.peer.net.peerport.Traffic;
+import dev.sorcha.peer.store.retention.ArchiveInventory;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -32,11 +36,13 @@ public final class SummaryExchange {
   private final SummaryAudience audience;
   private final Mailbox mailbox;
   private final SizeLimits sizeLimits;
+  private final ArchiveMatches matches = new ArchiveMatches();
   private volatile Report.Summaries received = new Report.Summaries(false, List.of(), List.of());
   private CompletableFuture<?> request = CompletableFuture.completedFuture(List.of());
 
   /**
    * @param isMember whether the node belongs to a private network
+   * @param isClosed whether it refuses strangers
    */
   public SummaryExchange(
       PeerId self,
@@ -44,6 +50,7 @@ public final class SummaryExchange {
       String version,
       Roles roles,
       boolean isMember,
+      boolean isClosed,
       Mailbox mailbox,
       SizeLimits sizeLimits) {
     this.self = self;
@@ -52,7 +59,7 @@ public final class SummaryExchange {
     this.roles = roles;
     this.mailbox = mailbox;
     this.sizeLimits = sizeLimits;
-    if (settings.shareSummary().orElse(isMember)) {
+    if (settings.shareSummary().orElse(isMember || isClosed)) {
       this.audience = isMember ? SummaryAudience.MEMBERS : SummaryAudience.PEERS;
     } else {
       this.audience = SummaryAudience.NOBODY;
@@ -69,7 +76,12 @@ public final class SummaryExchange {
   }
 
   /** While the event loop is stuck, nothing more is added to its mailbox. */
-  synchronized void onChecked(Facts facts, HealthVerdict verdict, Traffic traffic) {
+  synchronized void onChecked(
+      Facts facts,
+      HealthVerdict verdict,
+      Traffic traffic,
+      Optional<ArchiveInventory> archive,
+      NodeSummary.Tables tables) {
     if (!request.isDone()) {
       return;
     }
@@ -81,18 +93,27 @@ public final class SummaryExchange {
     mailbox.put(
         new Input.SummaryMade(
             OwnSummary.of(
-                name,
-                version,
-                roles,
-                facts,
-                verdict,
-                sizeLimits.update(limitsOfPeers(facts.status()), limitsOfSummaries()).nearby(),
-                traffic.sentBytes(),
-                traffic.receivedBytes()),
+                    name,
+                    version,
+                    roles,
+                    facts,
+                    verdict,
+                    sizeLimits.update(limitsOfPeers(facts.status()), limitsOfSummaries()).nearby(),
+                    archive.flatMap(it -> compare(it, facts)),
+                    traffic.sentBytes(),
+                    traffic.receivedBytes())
+                .with(tables),
             audience,
             admitted));
     CompletableFuture<Report.Summaries> asked = mailbox.ask(Input.SummariesAsked::new);
     request = asked.thenAccept(report -> received = report);
+  }
+
+  private Optional<NodeSummary.ArchiveContents> compare(ArchiveInventory archive, Facts facts) {
+    return archive
+        .current()
+        .map(own ->
+            matches.compare(facts.status(), own, archive::hasHad, received.all(), facts.now()));
   }
 
   /** Returns the size up to which requests may share an envelope. It may wait for the disk. */

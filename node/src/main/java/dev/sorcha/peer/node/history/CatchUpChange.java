@@ -96,6 +96,7 @@ enum CatchUpChange {
         state.hasCaughtUp(),
         state.idHolds(),
         state.unserved(),
-        Map.of());
+        Map.of(),
+        state.historyRead());
   }
 }

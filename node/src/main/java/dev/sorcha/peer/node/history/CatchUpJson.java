@@ -11,6 +11,7 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.node.history.upgrade.EarlierHistory;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class CatchUpJson {
     json.put("rolledBackAt", state.rolledBackAt().orEpoch().toEpochMilli());
     json.put("untrackedUntil", state.untrackedUntil().orEpoch().toEpochMilli());
     json.put("caughtUp", state.hasCaughtUp());
+    json.put("historyRead", state.historyRead().name());
     json.put("cursors", write(state.cursors()));
     json.put("vouched", write(state.vouched()));
     json.put("copiedThrough", writePositions(state.copiedThrough()));
@@ -158,7 +160,11 @@ final class CatchUpJson {
         json.path("caughtUp").asBoolean(EarlierHistory.hasCaughtUp(json)),
         idHolds(json.path("idHolds")),
         json.path("unserved").valueStream().flatMap(row -> unserved(row).stream()).toList(),
-        LeafJson.readReadings(json.path("hubs")));
+        LeafJson.readReadings(json.path("hubs")),
+        Arrays.stream(CatchUpState.HistoryRead.values())
+            .filter(it -> it.name().equals(json.path("historyRead").asString("")))
+            .findFirst()
+            .orElse(CatchUpState.HistoryRead.NONE));
   }
 
   private static List<TxId> awaited(JsonNode loss) {

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.base.config.RetentionSettings;
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Effect;
@@ -171,10 +172,6 @@ public final class HistoryFile implements LogPages.Identity {
     return write(() -> leafProgress = progress);
   }
 
-  boolean isArchive() {
-    return archive;
-  }
-
   @Override
   public long run() {
     return runs.current();
@@ -329,7 +326,11 @@ public final class HistoryFile implements LogPages.Identity {
       store.restartAges();
     }
     CatchUpState found = catchUp.isPresent() ? catchUp.get() : firstState(store, now);
-    CatchUpState state = last < cursorsThrough ? found.withoutCursors() : found;
+    boolean isRestored =
+        store.gaps().all().stream()
+            .anyMatch(it -> it.gap().cause() == Gap.Cause.RESTORED && it.gap().through() >= last);
+    CatchUpState kept = last < cursorsThrough ? found.withoutCursors() : found;
+    CatchUpState state = isRestored ? kept.afterRestore() : kept;
     Optional<Instant> lastStoredAt =
         last > runs.currentStart() ? store.pages().storedAt(last) : Optional.empty();
     write(() -> {
@@ -347,6 +348,7 @@ public final class HistoryFile implements LogPages.Identity {
       leafProgress.values().removeIf(it -> it.sequence() > store.lastSequence());
     });
     store.holdAfter(state.heldAfter());
+    store.setHasFullHistory(state.historyRead() == CatchUpState.HistoryRead.WHOLE_LOG);
     store.displacedIds().keepSince(state.idHolds().keepsSince());
   }
 
@@ -377,7 +379,8 @@ public final class HistoryFile implements LogPages.Identity {
         false,
         IdHolds.NONE,
         List.of(),
-        Map.of());
+        Map.of(),
+        CatchUpState.HistoryRead.NONE);
   }
 
   private static Optional<Instant> receivedAfter(TransactionStore store, long sequence)

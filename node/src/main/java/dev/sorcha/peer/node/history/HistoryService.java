@@ -2,6 +2,7 @@ package dev.sorcha.peer.node.history;
 
 import dev.sorcha.peer.base.loop.ClockSteps;
 import dev.sorcha.peer.base.loop.NodeClock;
+import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Input;
@@ -63,7 +64,7 @@ public final class HistoryService {
     switch (effect) {
       case Effect.ListLog request -> store.pages().list(request, file, sink);
       case Effect.LoadLogBodies request -> store.pages().load(request, leaves::onLoaded);
-      case Effect.FindMissing request -> store.pages().findMissing(request, file.isArchive(), sink);
+      case Effect.FindMissing request -> store.pages().findMissing(request, sink);
       case Effect.OfLeafIndex request -> leaves.handle(request);
       case Effect.ListHints request -> leaves.listHints(request);
       case Effect.FindOrigins request -> leaves.findOrigins(request);
@@ -71,6 +72,8 @@ public final class HistoryService {
       case Effect.SaveCatchUp request -> {
         leaves.setCursors(request.state().leaves());
         store.holdAfter(request.state().heldAfter());
+        store.setHasFullHistory(
+            request.state().historyRead() == CatchUpState.HistoryRead.WHOLE_LOG);
         store.displacedIds().keepSince(request.state().idHolds().keepsSince());
         if (request.holdsIds()) {
           store.holdIdsThrough(store.lastSequence());

@@ -105,7 +105,7 @@ final class LocalMessages {
             query.isShared()
                 ? Optional.of(new SharingTerms(query.prefetch(), query.ackTimeout()))
                 : Optional.empty(),
-            query.window(),
+            LocalSource.windowOf(query),
             LocalSource.gateOf(query));
     return services.subscriptions().read(ShareOwner.EMBEDDED, services.messages(), asked).feed();
   }

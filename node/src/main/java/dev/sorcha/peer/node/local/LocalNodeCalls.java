@@ -147,15 +147,17 @@ final class LocalNodeCalls implements NodeCalls {
   }
 
   @Override
-  public CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(List<byte[]> transactions) {
+  public CompletableFuture<List<CompletableFuture<Receipt>>> submitAll(
+      List<byte[]> transactions, Wait wait, String traceparent, Runnable onStored) {
     return call(services -> {
       List<CompletableFuture<Receipt>> outcomes = new ArrayList<>();
       services
           .submitter()
           .submitAll(
               transactions,
-              new SubmissionSource(APPLICATION, Optional.empty()),
-              CopyWait.NONE,
+              new SubmissionSource(APPLICATION, Optional.of(traceparent)),
+              copyWait(wait),
+              onStored,
               accepted -> outcomes.add(CompletableFuture.completedFuture(receipt(accepted))),
               error -> outcomes.add(CompletableFuture.failedFuture(LocalErrors.of(error))));
       return outcomes;
@@ -181,7 +183,8 @@ final class LocalNodeCalls implements NodeCalls {
     return call(services -> {
       TxId id = Ids.transaction(hash);
       StatusJson status =
-          StatusJson.of(services.submitter().status(id), services.verdicts().of(id));
+          StatusJson.of(
+              services.submitter().status(id), services.verdicts().of(id), Optional.empty());
       return new TransactionStatus(
           status.hash(),
           status.stage(),
@@ -246,24 +249,20 @@ final class LocalNodeCalls implements NodeCalls {
 
   @Override
   public CompletableFuture<?> judge(String hash, Verdict verdict) {
-    return write(hash, verdict, false);
-  }
-
-  @Override
-  public CompletableFuture<?> giveUp(String hash, Verdict verdict) {
-    return write(hash, verdict, true);
-  }
-
-  private CompletableFuture<?> write(String hash, Verdict verdict, boolean gaveUp) {
     return call(services ->
         services
             .verdicts()
-            .write(
-                verdict.subscriber(),
-                hash,
-                verdict.accepted(),
-                verdict.reason(),
-                Optional.of(gaveUp)));
+            .write(verdict.subscriber(), hash, verdict.accepted(), verdict.reason()));
+  }
+
+  @Override
+  public CompletableFuture<List<Unjudged>> exchangeVerdicts(List<Judgement> verdicts, int limit) {
+    return call(services -> LocalValidation.exchange(services.validators(), verdicts, limit));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> findUnjudged(String hash) {
+    return call(services -> services.validators().body(Ids.transaction(hash)));
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.sorcha.peer.api.service.reading.MessageOpener;
 import dev.sorcha.peer.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.api.service.reading.SharingTerms;
 import dev.sorcha.peer.api.service.reading.StartPoint;
+import dev.sorcha.peer.api.service.reading.Window;
 import dev.sorcha.peer.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.base.facts.ShareOwner;
 import dev.sorcha.peer.client.Delivery;
@@ -76,7 +77,13 @@ final class LocalSource implements NodeCalls.Source {
                     name,
                     start,
                     new SharingTerms(query.prefetch(), query.ackTimeout()))
-                : subscriptions.begin(ShareOwner.EMBEDDED, name, start));
+                : subscriptions.begin(ShareOwner.EMBEDDED, name, start, windowOf(query)));
+  }
+
+  static Window windowOf(NodeCalls.Query query) {
+    return query.window() == NodeCalls.Query.AUTO_WINDOW
+        ? Window.AUTO
+        : new Window(query.window(), false);
   }
 
   static Gate gateOf(NodeCalls.Query query) {

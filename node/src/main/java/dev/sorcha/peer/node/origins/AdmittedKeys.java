@@ -4,14 +4,16 @@ import dev.sorcha.peer.base.facts.Admission;
 import dev.sorcha.peer.base.facts.Member;
 import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerName;
 import dev.sorcha.peer.net.keys.PeerIds;
-import dev.sorcha.peer.net.network.authority.MemberCertificate;
+import dev.sorcha.peer.net.tls.CertifiedName;
 import dev.sorcha.peer.net.tls.TrustRules;
 import dev.sorcha.peer.store.engine.TransactionStore;
 import dev.sorcha.peer.topics.order.KeyStatus;
 import dev.sorcha.peer.topics.order.KeyValidity;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,16 +50,43 @@ final class AdmittedKeys {
         .toList();
   }
 
+  /** The certified name of each key that has ever shown one. */
+  Map<PeerId, String> names() {
+    Map<PeerId, String> names = new LinkedHashMap<>();
+    table.all().forEach((key, known) -> names.put(key, known.name()));
+    names.values().removeIf(String::isEmpty);
+    return names;
+  }
+
+  /** The keys whose certificates are revoked, and that have shown no valid one since. */
+  List<PeerId> revoked() {
+    return table.all().entrySet().stream()
+        .filter(it -> isRevoked(it.getValue()))
+        // A read-only certificate admits a key without ending its retirement.
+        .filter(it -> rules.judge(it.getValue().chain()) instanceof Admission.Refused)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  boolean isRevoked(PeerId key) {
+    return table.get(key).filter(AdmittedKeys::isRevoked).isPresent();
+  }
+
+  private static boolean isRevoked(KeyRecord known) {
+    return !known.chain().isEmpty() && known.validity().current() == KeyStatus.RETIRED;
+  }
+
   /** A node need not be on its own list. */
   private boolean isListed(PeerId key) {
     return rules.listedKeys().contains(key)
         || (rules.mode() == TrustRules.Mode.LIST && key.equals(self));
   }
 
-  /** Keeps an accepted chain, unless the key has a valid one that lasts longer. */
+  /** Keeps an accepted chain, unless another node's key has a valid one that lasts longer. */
   void onCertified(List<X509Certificate> chain, Member member) {
     PeerId key = PeerIds.of(chain.getFirst());
-    String name = MemberCertificate.read(chain.getFirst()).isPresent() ? member.name() : "";
+    String name = CertifiedName.of(chain.getFirst(), member).map(PeerName::text).orElse("");
     var shown =
         new KeyRecord(
             member.readOnly() ? KeyValidity.UNKNOWN : KeyValidity.VALID,
@@ -68,7 +97,9 @@ final class AdmittedKeys {
     table.update(
         key,
         known ->
-            known.validity().current() == KeyStatus.VALID && known.until().isAfter(shown.until())
+            !key.equals(self)
+                    && known.validity().current() == KeyStatus.VALID
+                    && known.until().isAfter(shown.until())
                 ? known
                 : shown.with(continued(known, shown.validity().current())));
   }

@@ -4,6 +4,7 @@ import dev.sorcha.peer.base.facts.Admission;
 import dev.sorcha.peer.base.facts.Member;
 import dev.sorcha.peer.core.members.Roster;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.net.keys.PeerIds;
 import dev.sorcha.peer.net.tls.TrustRules;
 import dev.sorcha.peer.net.trust.NetworkSetup;
 import dev.sorcha.peer.store.StoreException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -31,6 +33,11 @@ public final class KeyDirectory implements TrustRules.Watcher {
   private final AdmittedKeys admitted;
   private final PeerId ownKey;
   private volatile BooleanSupplier hasCaughtUp = () -> false;
+
+  /** Guarded by this, as are the keys that it has last been told. */
+  private Consumer<List<PeerId>> revocationListener = _ -> {};
+
+  private List<PeerId> revoked = List.of();
 
   private KeyDirectory(NetworkSetup setup, TransactionStore store, InstantSource clock) {
     this.setup = setup;
@@ -80,6 +87,26 @@ public final class KeyDirectory implements TrustRules.Watcher {
     hasCaughtUp = source;
   }
 
+  /** Tells the only listener all revoked keys, at once and after each change. It must not block. */
+  public synchronized void reportRevokedTo(Consumer<List<PeerId>> listener) {
+    revocationListener = listener;
+    revoked = List.of();
+    reportRevoked();
+  }
+
+  private synchronized void reportRevoked() {
+    List<PeerId> now = admitted.revoked();
+    if (!now.equals(revoked)) {
+      revoked = now;
+      revocationListener.accept(now);
+    }
+  }
+
+  /** The names that the operator's own authority has given to this node and to former peers. */
+  public Map<PeerId, String> names() {
+    return admitted.names();
+  }
+
   /**
    * Looks a key up.
    *
@@ -109,13 +136,20 @@ public final class KeyDirectory implements TrustRules.Watcher {
   public void onCertified(List<X509Certificate> chain, Member member) {
     // In a private network, the member list decides.
     if (setup.network().isEmpty()) {
+      boolean wasRevoked = admitted.isRevoked(PeerIds.of(chain.getFirst()));
       admitted.onCertified(chain, member);
+      if (wasRevoked) {
+        reportRevoked();
+      }
     }
   }
 
   @Override
   public void onRefreshed(boolean haveRulesChanged) {
     admitted.review(haveRulesChanged, clock.instant());
+    if (haveRulesChanged) {
+      reportRevoked();
+    }
     retired.endGraceIf(hasCaughtUp);
     rows.saveChanges();
   }

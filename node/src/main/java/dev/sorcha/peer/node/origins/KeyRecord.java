@@ -1,5 +1,7 @@
 package dev.sorcha.peer.node.origins;
 
+import dev.sorcha.peer.core.model.PeerName;
+import dev.sorcha.peer.net.tls.CertifiedName;
 import dev.sorcha.peer.topics.order.KeyStatus;
 import dev.sorcha.peer.topics.order.KeyValidity;
 import java.io.ByteArrayInputStream;
@@ -74,6 +76,10 @@ record KeyRecord(KeyValidity validity, String name, List<X509Certificate> chain,
       for (int left = in.readInt(); left > 0; left--) {
         chain.add(
             (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in));
+      }
+      if (name.isEmpty() && !chain.isEmpty()) {
+        // Version 0.5.0 saved only the names in URIs.
+        name = CertifiedName.ofSubject(chain.getFirst()).map(PeerName::text).orElse("");
       }
       return Optional.of(new KeyRecord(new KeyValidity(initial, transitions), name, chain, until));
     } catch (IOException | CertificateException _) {

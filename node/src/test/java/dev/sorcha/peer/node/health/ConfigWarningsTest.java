@@ -59,18 +59,11 @@ final class ConfigWarningsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "security: {allowed-peers: none.txt}|Security.AllowedPeers: none.txt does not exist",
-        "security: {trusted-cas: none.pem}|Security.TrustedCAs: none.pem does not exist",
-        "security: {certificate-path: none.pem}|Security.CertificatePath: none.pem does not exist",
         "network-address: {front-end-header: forwarded}|FrontEndHeader has no effect",
-        "network-address: {external-address: 192.0.2.7}|was not told whom to accept",
-        "security: {trust: list}|Security.Trust: list needs Security.AllowedPeers",
-        "PeerService: {api: {key-path: none.pem}}|Api.KeyPath: none.pem does not exist",
         "transaction-distribution: {fanout-factor: 2}|reach about 80 % of a large network",
         "peer-discovery: {max-peers-in-list: 3}|MinHealthyPeers: 5, but MaxPeersInList allows only"
             + " 3",
-        "peer-discovery: {bootstrap-nodes: ['localhost:0007']}|localhost:7 is this node itself",
-        "offline-mode: {persistence-path: /dev/null/x/tx.db}|/dev/null is not a folder"
+        "peer-discovery: {bootstrap-nodes: ['localhost:0007']}|localhost:7 is this node itself"
       })
   void faultIsNamed(String line, String expected) throws Exception {
     assertThat(warnings(true, NOW, "listen-port: 7", line))

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,5 +53,19 @@ final class DisplayNameFileTest {
         folder.resolve(DisplayNameFile.NAME), "\0\0\nx y\n" + DEPOT.hex() + " Müller\u001b\n");
 
     assertThat(start(Map.of(), MEMBERS)).isEqualTo(Map.of(DEPOT, "Müller"));
+  }
+
+  @Test
+  void openNetworkKeepsALimitedNumberOfClaims() {
+    new DisplayNameFile(folder).complete(Map.of(DEPOT, "depot"));
+    assertThat(new DisplayNameFile(folder).complete(Map.of())).containsEntry(DEPOT, "depot");
+
+    new DisplayNameFile(folder)
+        .complete(
+            IntStream.range(0, 2 * DisplayNameFile.MAX_CLAIMS)
+                .boxed()
+                .collect(Collectors.toMap(i -> new PeerId("%064x".formatted(i)), i -> "n" + i)));
+
+    assertThat(new DisplayNameFile(folder).complete(Map.of())).hasSize(DisplayNameFile.MAX_CLAIMS);
   }
 }

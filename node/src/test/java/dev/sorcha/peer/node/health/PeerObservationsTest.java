@@ -226,4 +226,10 @@ final class PeerObservationsTest {
                 Failure.Kind.NOT_LISTENING, both.formatted("did not open the connection", 502))));
     assertThat(facts().proxyProblem()).isEmpty();
   }
+
+  @Test
+  void remembersWhyTheLastDialFailed() {
+    happened(new NodeEvent.DialFailed(AT, new Failure(Failure.Kind.UNREACHABLE, "HTTP 502")));
+    assertThat(facts().failedDial()).startsWith(AT.toString()).endsWith("HTTP 502");
+  }
 }

@@ -24,7 +24,6 @@ final class SubscriberMonitorTest {
           each ->
               SubscriberMonitor.Count.ofLog(each, newest - unused - each.acknowledged(), newest),
           Map::of,
-          Map::of,
           List::of,
           () -> now,
           found -> lags = found);

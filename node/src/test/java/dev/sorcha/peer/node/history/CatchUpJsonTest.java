@@ -75,7 +75,8 @@ final class CatchUpJsonTest {
                 HubReading.of(List.of("all.*", "news"))
                     .finished(Optional.of(at(11)))
                     .changedTo(List.of("news", "promo"), CURSOR.position())
-                    .withTimes(it -> OptionalInstant.of(it.orEpoch().plusMillis(1)))));
+                    .withTimes(it -> OptionalInstant.of(it.orEpoch().plusMillis(1)))),
+            CatchUpState.HistoryRead.WHOLE_LOG);
 
     assertThat(CatchUpJson.read(JsonMapper.shared().valueToTree(CatchUpJson.write(state))))
         .isEqualTo(state);

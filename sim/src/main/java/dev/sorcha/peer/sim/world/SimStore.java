@@ -136,8 +136,7 @@ final class SimStore {
             List.copyOf(pins.values()),
             List.copyOf(peers.values()),
             tableKey,
-            List.copyOf(reputations.values()),
-            List.of())
+            List.copyOf(reputations.values()))
         .withSpill(spill.groups())
         .with(
             new StoredState.History(
@@ -340,6 +339,10 @@ final class SimStore {
           throw trace.failure("node " + node.index() + " draws a second key for its table");
         }
         tableKey = Optional.of(key);
+      }
+      case Change.Forget(var peer) -> {
+        peers.remove(peer);
+        pins.values().removeIf(it -> it.pinned().equals(Optional.of(peer)));
       }
       case Change.Pin(var address, var id) -> {
         BootstrapNode unpinned = new BootstrapNode(address, Optional.empty());

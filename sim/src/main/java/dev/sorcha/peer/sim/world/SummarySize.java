@@ -54,6 +54,9 @@ final class SummarySize {
         + laterNumber(figures.behind())
         + laterNumber(figures.historyRemaining())
         + laterNumber(summary.sizeLimit())
+        + summary.contents().map(contents -> LONG_TAG + bytes(of(contents))).orElse(0)
+        + of(summary.revocations())
+        + of(summary.tables())
         + figures.traffic().map(traffic -> LONG_TAG + bytes(of(traffic))).orElse(0)
         + summary.lags().stream().mapToInt(lag -> LONG_TAG + bytes(of(lag))).sum();
   }
@@ -64,6 +67,30 @@ final class SummarySize {
         + number(traffic.receivedBytes())
         + number(traffic.outboxBytes())
         + number(traffic.outboxWaitSeconds());
+  }
+
+  private static int of(NodeSummary.ArchiveContents contents) {
+    return number(contents.inventory().transactions())
+        + (contents.inventory().digest() == 0 ? 0 : 1 + Long.BYTES)
+        + flag(contents.isIdle())
+        + number(contents.sameThrough());
+  }
+
+  private static int of(NodeSummary.Revocations revocations) {
+    int peers = revocations.peers().size();
+    return (peers == 0 ? 0 : LONG_TAG + bytes(peers * Integer.BYTES))
+        + revocations.lists().stream()
+            .mapToInt(
+                it -> LONG_TAG + bytes(text(it.issuer()) + number(it.issuedAt().getEpochSecond())))
+            .sum();
+  }
+
+  private static int of(NodeSummary.Tables tables) {
+    return laterNumber(tables.listsAll() ? 1 : 0)
+        + tables.listed().stream()
+            .mapToInt(it ->
+                LONG_TAG + bytes(1 + Long.BYTES + number(it.version()) + flag(!it.isComplete())))
+            .sum();
   }
 
   private static int of(NodeSummary.Lag lag) {

@@ -73,7 +73,7 @@ public final class WireSize {
               entries.stream().mapToInt(entry -> PUSHED + entry.transaction().size()).sum() + 1;
           case Frame.NotFound(var ids) -> ids.size() * ID;
           case Frame.Stored(var ids, var held) -> ids.size() * ID + 2 * held.size();
-          case Frame.Declined(var ids, var reason) -> ids.size() * ID + 2;
+          case Frame.Declined(var ids, _, var detail) -> ids.size() * ID + 2 + detail.length();
           case Frame.AskPeers ask -> 3;
           case Frame.Peers(var peers, var total) ->
               peers.stream().mapToInt(WireSize::peer).sum() + 3;
@@ -139,7 +139,7 @@ public final class WireSize {
           case Frame.Tunnel.Data data -> data.bytes().remaining() + NUMBER;
           case Frame.Tunnel _ -> NUMBER;
           case Frame.Summary summary -> SummarySize.of(summary);
-          case Frame.Trace.Told told -> 2 * ID + 2 * NUMBER + 2;
+          case Frame.Trace.Told told -> 2 * ID + 2 * NUMBER + 2 + told.reason().length();
         };
     return of(content);
   }

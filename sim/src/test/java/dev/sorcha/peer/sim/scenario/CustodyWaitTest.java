@@ -104,6 +104,7 @@ final class CustodyWaitTest {
             false,
             Duration.ofSeconds(10),
             false,
+            Optional.empty(),
             network.replies().ask(origin)));
     network.agenda().after(Duration.ofSeconds(1).toNanos(), () -> network.crash(origin));
     runFor(network, Duration.ofSeconds(5));

@@ -114,6 +114,27 @@ final class SummariesTest {
   }
 
   @Test
+  void ownLinkIsNotShownAsUpOnceItHasEnded() {
+    World world = new World(2).start(30);
+
+    world.network.crash(world.node(1));
+    world.run(2);
+
+    assertThat(world.seenFrom(0).links())
+        .extracting(NetworkOverview.Link::state)
+        .containsExactly(LinkState.BROKEN);
+  }
+
+  @Test
+  void lagOfAMemberThatRefusesLargeTransactionsIsUnknown() {
+    World world = new World(2);
+    world.findings.put(1, new NodeSummary.Problem("transactions.too-large", "warning", "", ""));
+    world.start(30);
+
+    assertThat(world.seenFrom(0).behind()).filteredOn(it -> it.isEmpty()).hasSize(1);
+  }
+
+  @Test
   void restartedNodeReplacesItsSummary() {
     World world = new World(6);
     world.findings.put(3, LOW_DISK);
@@ -221,7 +242,8 @@ final class SummariesTest {
           new NodeSummary.Figures(
               0, 0, 400_000_000_000L - now / 1_000, 500_000_000_000L, 0, 0, Optional.empty()),
           List.of(),
-          0);
+          0,
+          Optional.empty());
     }
 
     void run(int seconds) {

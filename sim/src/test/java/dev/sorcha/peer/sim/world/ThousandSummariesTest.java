@@ -123,7 +123,8 @@ final class ThousandSummariesTest {
               List.of(),
               new NodeSummary.Figures(0, 0, 1, 2, 0, 0, Optional.empty()),
               List.of(),
-              0);
+              0,
+              Optional.empty());
       Input.SummaryMade made = new Input.SummaryMade(summary, SummaryAudience.PEERS, List.of());
       step(out -> summaries.onMade(made, agenda.now(), out));
     }

@@ -8,6 +8,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions;
 import java.nio.file.Files;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,8 @@ final class ActionsIT {
     Page page = STAGE.signedIn();
     page.locator("text=Ping all").click();
     assertThat(page.locator(".toast").first()).containsText("Checking");
-    String id = page.locator("tbody tr[data-row]").first().getAttribute("data-row");
+    String id =
+        Objects.requireNonNull(page.locator("tbody tr[data-row]").first().getAttribute("data-row"));
 
     page.locator("tr[data-row='" + id + "'] button:text-is('Ping')").click();
     assertThat(page.locator(".toast").last()).containsText(id.substring(0, 10));
@@ -63,7 +65,7 @@ final class ActionsIT {
     Page page = STAGE.signedIn();
     Locator rows = page.locator("tbody tr[data-row]");
     assertThat(rows).hasCount(4);
-    String id = rows.first().getAttribute("data-row");
+    String id = Objects.requireNonNull(rows.first().getAttribute("data-row"));
     String name = id.substring(0, 10);
 
     rows.first().locator("a").click();
@@ -155,7 +157,7 @@ final class ActionsIT {
             Pattern.compile("discarded\\."), new ContainsTextOptions().setTimeout(20_000));
     assertThat(STAGE.network().status().queue().dead()).isZero();
     assertInEvents(page, "dead retry", "");
-    assertInEvents(page, "dead discard", "all");
+    assertInEvents(page, "dead discard", "by hash");
   }
 
   @Test

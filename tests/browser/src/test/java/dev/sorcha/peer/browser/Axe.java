@@ -21,13 +21,14 @@ final class Axe {
     // In the page's world by the debugger, which its policy does not concern.
     page.evaluate(SOURCE);
     return (List<String>)
-        page.evaluate(
-            """
-            async () => (await axe.run(document, { resultTypes: ['violations'] })).violations
-              .filter((found) => ['serious', 'critical'].includes(found.impact))
-              .map((found) => found.id + ': ' + found.nodes.slice(0, 5).map((node) =>
-                node.html + ' ' + node.any.map((check) => check.message).join('; ')).join('\\n  '))
-            """);
+        Objects.requireNonNull(
+            page.evaluate(
+                """
+                async () => (await axe.run(document, { resultTypes: ['violations'] })).violations
+                  .filter((found) => ['serious', 'critical'].includes(found.impact))
+                  .map((found) => found.id + ': ' + found.nodes.slice(0, 5).map((node) =>
+                    node.html + ' ' + node.any.map((check) => check.message).join('; ')).join('\\n  '))
+                """));
   }
 
   private static String source() {

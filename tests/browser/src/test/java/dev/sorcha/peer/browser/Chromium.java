@@ -9,6 +9,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,8 @@ final class Chromium implements AutoCloseable {
     this.browser = browser;
   }
 
-  /** Starts it. */
-  static Chromium start() {
+  /** Starts it, with any further options. */
+  static Chromium start(String... further) {
     Optional<Path> program = PLACES.stream().map(Path::of).filter(Files::isExecutable).findFirst();
     if (program.isEmpty()) {
       String missing =
@@ -54,20 +55,21 @@ final class Chromium implements AutoCloseable {
     Playwright playwright =
         Playwright.create(
             new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+    List<String> options =
+        new ArrayList<>(
+            List.of(
+                "--no-sandbox",
+                "--disable-gpu",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync",
+                "--no-first-run"));
+    options.addAll(List.of(further));
     Browser browser =
         playwright
             .chromium()
             .launch(
-                new BrowserType.LaunchOptions()
-                    .setExecutablePath(program.get())
-                    .setArgs(
-                        List.of(
-                            "--no-sandbox",
-                            "--disable-gpu",
-                            "--disable-background-networking",
-                            "--disable-component-update",
-                            "--disable-sync",
-                            "--no-first-run")));
+                new BrowserType.LaunchOptions().setExecutablePath(program.get()).setArgs(options));
     return new Chromium(playwright, browser);
   }
 

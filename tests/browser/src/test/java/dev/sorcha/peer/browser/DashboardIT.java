@@ -7,9 +7,12 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.ElementHandle;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.SameSiteAttribute;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +37,8 @@ final class DashboardIT {
 
     assertThat(page.url()).isEqualTo(STAGE.network().origin() + "/admin/peers");
     assertThat(context.cookies())
-        .allMatch(cookie -> cookie.httpOnly && cookie.sameSite.name().equals("STRICT"));
+        .allMatch(cookie ->
+            Boolean.TRUE.equals(cookie.httpOnly) && cookie.sameSite == SameSiteAttribute.STRICT);
 
     BrowserContext other = STAGE.context();
     Page second = other.newPage();
@@ -130,5 +134,82 @@ final class DashboardIT {
     page.keyboard().press("?");
     assertThat(page.locator("dialog[open]")).containsText("Keys");
     assertThat(page.title()).contains("alder");
+  }
+
+  @Test
+  void signingOutSaysThatItFailed() {
+    Page page = STAGE.signedIn();
+    page.route("**/api/v1/session", Route::abort);
+
+    page.locator("button[aria-label='Sign out']").click();
+
+    assertThat(page.locator(".toast")).containsText("Signing out failed");
+    assertThat(page.locator("input[name=token]")).hasCount(0);
+  }
+
+  @Test
+  void twoTabsSignInAndOutTogether() {
+    Page first = STAGE.signedIn();
+    Page second = first.context().newPage();
+
+    STAGE.signIn(second);
+
+    first.locator(".nav >> text=This node").click();
+    assertThat(first.locator("tbody")).containsText("ApiPort");
+    Chromium.awaitLive(first);
+    second.reload();
+    Chromium.awaitLive(second);
+    second.locator("button[aria-label='Sign out']").click();
+    assertThat(first.locator(".note")).hasText("You are signed out.");
+  }
+
+  @Test
+  void keyboardAloneSignsInFindsAPeerAndCancelsADialog() throws Exception {
+    Page page = STAGE.context().newPage();
+    page.navigate(STAGE.network().origin() + "/admin/peers");
+    tabTo(page, "input[name=token]");
+    page.keyboard()
+        .type(Files.readString(STAGE.network().alder().dataFolder().resolve("api.token")).strip());
+    page.keyboard().press("Enter");
+    Chromium.awaitLive(page);
+
+    tabTo(page, "tbody a.peer-link");
+    page.keyboard().press("Enter");
+    page.waitForURL("**/admin/peers/*");
+    tabTo(page, "button:text-is('Remove')");
+    page.keyboard().press("Enter");
+    assertThat(page.locator("dialog[open] :focus")).hasCount(1);
+    page.keyboard().press("Escape");
+    // The closed dialog keeps its own button of this name until the browser reports the closing.
+    assertThat(page.locator("button:text-is('Remove')")).hasCount(1);
+    assertThat(page.locator("button:text-is('Remove')")).isFocused();
+
+    tabTo(page, ".nav a[href$='/events']");
+    page.keyboard().press("Enter");
+    tabTo(page, "tbody a.chip-link");
+    page.keyboard().press("Enter");
+    page.waitForURL("**/admin/events/*");
+    tabTo(page, "button[aria-label='Sign out']");
+    page.keyboard().press("Enter");
+    assertThat(page.locator(".note")).containsText("signed out");
+  }
+
+  /** Moves the focus forwards or backwards until it is on a matching element. */
+  private static void tabTo(Page page, String selector) {
+    Locator target = page.locator(selector);
+    target.first().waitFor();
+    boolean isBehind =
+        (boolean)
+            Objects.requireNonNull(
+                target
+                    .first()
+                    .evaluate(
+                        "it => document.activeElement.compareDocumentPosition(it) ==="
+                            + " Node.DOCUMENT_POSITION_PRECEDING"));
+    Locator focused = target.and(page.locator(":focus"));
+    for (int presses = 0; presses < 80 && focused.count() == 0; presses++) {
+      page.keyboard().press(isBehind ? "Shift+Tab" : "Tab");
+    }
+    assertThat(focused).isVisible();
   }
 }

@@ -66,6 +66,49 @@ final class LeavesIT {
     }
   }
 
+  @Test
+  void changesKeepOtherRightsAndReportWhatTheCommandsReport() throws Exception {
+    try (Chromium chromium = Chromium.start();
+        PrivateNodes nodes = new PrivateNodes();
+        BrowserContext context = chromium.context(Chromium.look(1_280, ColorScheme.LIGHT))) {
+      Page page = PrivateNodes.open(context, nodes.first());
+      TestNode shop = nodes.join(invite(page));
+      Locator dialog = page.locator("dialog[open]");
+      Locator submit = dialog.locator("button[type=submit]");
+
+      page.locator("button:text-is('Invite')").click();
+      dialog.getByLabel("Name of the new member").fill("depot");
+      dialog.getByLabel("receives").fill("stock*");
+      submit.click();
+      assertThat(dialog.locator("[role=alert]")).containsText("'*' must stand alone");
+      assertThat(dialog.getByLabel("Name of the new member")).hasValue("depot");
+      nodes.post("network/invitations", "{\"name\":\"depot\"}");
+      dialog.locator(".tabs >> text=Full").click();
+      submit.click();
+      assertThat(dialog).containsText("invitation for depot is withdrawn");
+      submit.click();
+
+      page.navigate(
+          nodes.first().api().orElseThrow().resolve("/admin/peers/" + shop.id()).toString());
+      page.locator("text=Change rights").click();
+      nodes.post("network/members/shop-1/rights", "{\"removeReceive\":[\"prices\"]}");
+      dialog.getByLabel("receives").fill("prices, news");
+      assertThat(dialog.locator("code"))
+          .containsText("rights shop-1 --add-receive news --data-dir");
+      submit.click();
+      assertThat(dialog.locator("li").first()).hasText("shop-1: receive +news");
+      assertThat(dialog).containsText("invitation for shop still grants more");
+      MockedNode.look(page, "leaves-notices");
+      page.setViewportSize(390, 844);
+      MockedNode.look(page, "leaves-notices-phone");
+      submit.click();
+
+      page.locator("button:has-text('Remove')").click();
+      submit.click();
+      assertThat(dialog).containsText("invitation for shop (199 uses left) is withdrawn");
+    }
+  }
+
   private static String invite(Page page) {
     page.locator("button:text-is('Invite')").click();
     Locator dialog = page.locator("dialog[open]");
@@ -94,6 +137,8 @@ final class LeavesIT {
     assertThat(dialog.getByLabel("publishes")).hasValue("stock*");
     MockedNode.look(page, "leaves-rights");
     dialog.getByLabel("publishes").fill("stock.{name}");
+    dialog.locator("button[type=submit]").click();
+    assertThat(dialog).containsText("publish +stock.shop-1 -sales.shop-1");
     dialog.locator("button[type=submit]").click();
   }
 }

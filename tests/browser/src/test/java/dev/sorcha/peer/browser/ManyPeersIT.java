@@ -236,10 +236,13 @@ final class ManyPeersIT {
         context,
         "log-level",
         "{\"level\":\"%1$s\",\"usual\":\"%1$s\",\"until\":1}".formatted(MARKUP));
-    MockedNode.answer(context, "transactions/*/status", letter);
-    MockedNode.answer(context, "transactions/*/trace", trace(MARKUP));
+    MockedNode.answer(context, "transactions/*/status*", letter);
+    MockedNode.answer(context, "transactions/*/trace*", trace(MARKUP));
     MockedNode.answer(
-        context, "transactions/*/hops", "{\"hops\":[],\"silent\":[\"" + MockedNode.id(2) + "\"]}");
+        context,
+        "transactions/*/hops",
+        "{\"hops\":[],\"silent\":[],\"where\":{\"here\":\"has\",\"reason\":\"%2$s\",\"topic\":\"%2$s\",\"otherLeaves\":1,\"peers\":[{\"id\":\"%1$s\",\"linked\":true,\"state\":\"%2$s\",\"reason\":\"%2$s\"}]}}"
+            .formatted(MockedNode.id(2), MARKUP));
     MockedNode.answer(context, "network/status", MockedMembers.status(4, 2, MARKUP));
     MockedNode.answer(
         context,
@@ -248,6 +251,14 @@ final class ManyPeersIT {
             .formatted("a".repeat(64), MARKUP));
     MockedNode.answer(context, "transactions/" + "a".repeat(64), MARKUP);
     MockedNode.answer(context, "subscribers", StoragePagesIT.subscribers(MARKUP));
+    MockedNode.answer(
+        context,
+        "events?*",
+        """
+        {"events":[{"sequence":1,"at":1,"code":"%1$s","kind":"error","severity":"info",
+         "fields":{"reason":"%1$s"}}]}
+        """
+            .formatted(MARKUP));
     Page page =
         MockedNode.signedIn(STAGE, context, MockedNode.live(MARKUP, MockedNode.peers(3, MARKUP)));
 

@@ -7,6 +7,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -28,6 +29,12 @@ final class MockedNode {
 
   /** Every live stream from now on is this one. */
   static void live(BrowserContext context, String live) {
+    String marker = "event: events\ndata: ";
+    if (live.contains(marker)) {
+      // The page of events asks the node for them.
+      String rest = live.substring(live.lastIndexOf(marker) + marker.length());
+      answer(context, "events?*", rest.lines().findFirst().orElseThrow());
+    }
     context.route(
         "**/api/v1/live",
         route ->
@@ -55,15 +62,16 @@ final class MockedNode {
 
   /** Returns the chips that are wider than their table cells, with the missing pixels. */
   static Object cutChips(Page page) {
-    return page.evaluate(
-        """
-        [...document.querySelectorAll('td .chip')].flatMap(chip => {
-          const cell = chip.closest('td');
-          const end = cell.getBoundingClientRect().right - parseFloat(getComputedStyle(cell).paddingRight);
-          const missing = Math.ceil(chip.getBoundingClientRect().right - end);
-          return missing > 0 ? [`${chip.textContent}: ${missing}`] : [];
-        })
-        """);
+    return Objects.requireNonNull(
+        page.evaluate(
+            """
+            [...document.querySelectorAll('td .chip')].filter(chip => chip.checkVisibility()).flatMap(chip => {
+              const cell = chip.closest('td');
+              const end = cell.getBoundingClientRect().right - parseFloat(getComputedStyle(cell).paddingRight);
+              const missing = Math.ceil(chip.getBoundingClientRect().right - end);
+              return missing > 0 ? [`${chip.textContent}: ${missing}`] : [];
+            })
+            """));
   }
 
   static void answer(BrowserContext context, String path, String body) {

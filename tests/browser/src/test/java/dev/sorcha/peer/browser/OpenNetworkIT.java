@@ -79,11 +79,11 @@ final class OpenNetworkIT {
     Page page =
         MockedNode.signedIn(STAGE, context, MockedNode.live("alder", MockedNode.peers(1, "")));
 
-    assertThat(page.locator("tbody .peer-name")).hasText("\"<b>a\\u202eb\"?");
+    assertThat(page.locator("tbody .peer-name")).hasText("“<b>a\\u202eb”");
     assertThat(page.locator("#members .foot")).containsText("is not verified");
 
     page.locator(".nav >> text=Topology").click();
-    assertThat(page.locator(".spot-name")).containsText("\u2026\"?");
+    assertThat(page.locator(".spot-name")).containsText("…b”");
   }
 
   @Test

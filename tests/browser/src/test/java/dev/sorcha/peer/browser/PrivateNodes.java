@@ -57,7 +57,17 @@ final class PrivateNodes implements AutoCloseable {
 
   /** Invites a member through the API, and starts it. */
   TestNode admit(String name) throws IOException, InterruptedException {
-    String body = post("network/invitations", "{\"name\":\"" + name + "\"}");
+    return admitWith("{\"name\":\"" + name + "\"}");
+  }
+
+  /** The same for a leaf that receives one topic. */
+  TestNode admitLeaf(String name, String topic) throws IOException, InterruptedException {
+    return admitWith(
+        "{\"name\":\"%s\",\"role\":\"leaf\",\"receive\":[\"%s\"]}".formatted(name, topic));
+  }
+
+  private TestNode admitWith(String request) throws IOException, InterruptedException {
+    String body = post("network/invitations", request);
     return join(JsonParser.parseString(body).getAsJsonObject().get("invitation").getAsString());
   }
 

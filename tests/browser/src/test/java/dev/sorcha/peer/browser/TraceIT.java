@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The way of a transaction: who told whom, and when. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
@@ -31,6 +34,11 @@ final class TraceIT {
 
   private static Locator hops(Page page) {
     return page.locator(".hops li");
+  }
+
+  private static String hops(String here, String... peers) {
+    return "{\"hops\":[],\"silent\":[],\"where\":{\"here\":\"%s\",\"reason\":\"\",\"peers\":[%s]}}"
+        .formatted(here, String.join(",", peers));
   }
 
   @Test
@@ -60,38 +68,63 @@ final class TraceIT {
     assertThat(hops(page)).hasCount(40);
     assertThat(page.locator("main")).containsText("The axis is logarithmic");
     assertThat(Axe.violations(page)).isEmpty();
-    page.screenshot(
-        new Page.ScreenshotOptions()
-            .setPath(Path.of("target", "screenshots", "long-way-dark-390.png"))
-            .setFullPage(true));
+    screenshot(page, "long-way-dark-390");
   }
 
-  @Test
-  void whatPeersSayAndWhatTheNodeSawIsOneAnswer() {
-    Page page = STAGE.signedIn();
-    answer(
-        page,
-        "trace",
-        trace()
-            .replace(
-                "\"peers\":[]",
-                "\"peers\":["
-                    + "{\"id\":\"%s\",\"reachable\":true,\"has\":false,\"since\":null,\"why\":\"linked; not announced to it\"},"
-                        .formatted(id(1))
-                    + "{\"id\":\"%s\",\"reachable\":true,\"has\":false,\"since\":null,\"why\":\"linked; not announced to it\"}]"
-                        .formatted(id(2))));
+  @ParameterizedTest
+  @ValueSource(ints = {1280, 390})
+  void nodeThatLacksItShowsEachAnswer(int width) {
+    Page page = STAGE.signedIn(width, ColorScheme.LIGHT);
     answer(
         page,
         "hops",
-        "{\"hops\":[{\"peer\":\"%s\",\"state\":\"held\",\"at\":1003,\"withinMs\":0.3,\"from\":null},{\"peer\":\"%s\",\"state\":\"lacks\",\"at\":null,\"withinMs\":0,\"from\":null}],\"silent\":[]}"
-            .formatted(id(1), id(2)));
-    answer(page, "status", "{\"stage\":\"offered\",\"custody\":0,\"attempts\":0,\"reason\":\"\"}");
+        hops(
+            "lacks",
+            peer(1, "has", ""),
+            peer(2, "invalid", "rejected it as invalid: <b>overdrawn</b>"),
+            peer(3, "pruned", "has pruned it, or found it damaged"),
+            peer(4, "unknown", "did not answer")));
     STAGE.open(page, "transactions/" + "a".repeat(64));
 
-    assertThat(page.locator(".reach-bar")).containsText("1 of 2 linked peers has it");
-    assertThat(page.locator(".without li")).hasCount(1);
-    assertThat(page.locator("main")).containsText("Missing on 1 of 2 peers");
-    assertThat(page.locator("main")).not().containsText("0 peers");
+    assertThat(page.locator(".reach")).containsText("not on this node");
+    assertThat(page.locator(".reach-bar")).containsText("1 of 4 linked peers has it, 1 unknown");
+    assertThat(page.locator(".without li"))
+        .containsText(
+            new String[] {"lacks it", "invalid: <b>overdrawn</b>", "pruned", "unknown", "has it"});
+    assertThat(Axe.violations(page)).isEmpty();
+    screenshot(page, "where-" + width);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"not-ours, no longer in the outbox, 1280", "discarded, discarded, 390"})
+  void ownTransactionThatLeftTheOutboxIsNeitherRelayedNorConfirmed(
+      String stage, String word, int width) {
+    Page page = STAGE.signedIn(width, ColorScheme.LIGHT);
+    String hash = "a".repeat(64);
+    MockedNode.answer(
+        page.context(),
+        "transactions?*",
+        "{\"transactions\":[{\"sequence\":1,\"hash\":\"%s\",\"size\":4,\"receivedAt\":1,\"from\":\"\"}]}"
+            .formatted(hash));
+    answer(page, "status", "{\"stage\":\"%s\",\"custody\":0,\"attempts\":0}".formatted(stage));
+    answer(page, "hops", hops("has", peer(1, "has", ""), peer(2, "has", "")));
+    STAGE.open(page, "transactions/" + hash);
+
+    assertThat(page.locator(".reach .chip")).hasText(word);
+    assertThat(page.locator(".reach-bar")).containsText("2 of 2 linked peers have it");
+    screenshot(page, "own-" + stage);
+  }
+
+  private static void screenshot(Page page, String name) {
+    page.screenshot(
+        new Page.ScreenshotOptions()
+            .setPath(Path.of("target", "screenshots", name + ".png"))
+            .setFullPage(true));
+  }
+
+  private static String peer(int number, String state, String reason) {
+    return "{\"id\":\"%s\",\"linked\":true,\"state\":\"%s\",\"reason\":\"%s\"}"
+        .formatted(id(number), state, reason);
   }
 
   private static int parent(int i) {
@@ -113,7 +146,7 @@ final class TraceIT {
 
   private static void answer(Page page, String what, String body) {
     page.route(
-        "**/api/v1/transactions/*/" + what,
+        "**/api/v1/transactions/*/" + what + "*",
         route ->
             route.fulfill(
                 new Route.FulfillOptions().setContentType("application/json").setBody(body)));

@@ -7,6 +7,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.Media;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +48,11 @@ final class ViewsIT {
 
     page.navigate(STAGE.network().origin() + "/admin/targets");
     page.locator(".score-what").first().waitFor();
-    assertThat(((Number) page.evaluate("(e => e.clientWidth)" + first(".score-what"))).intValue())
+    assertThat(
+            ((Number)
+                    Objects.requireNonNull(
+                        page.evaluate("(e => e.clientWidth)" + first(".score-what"))))
+                .intValue())
         .isGreaterThan(400);
     MockedNode.picture(page, "half-screen");
   }

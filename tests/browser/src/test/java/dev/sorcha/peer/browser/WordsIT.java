@@ -86,7 +86,7 @@ final class WordsIT {
     Page page = MockedNode.signedIn(STAGE, context, live);
 
     assertThat(page.locator("tbody .peer-link"))
-        .hasText(new String[] {"lab 0000000000", "\"lab\"? 0000000000"});
+        .hasText(new String[] {"lab 0000000000", "“lab” 0000000000"});
     assertThat(page.locator(".who-name")).hasText("office");
   }
 
@@ -250,7 +250,7 @@ final class WordsIT {
           peers       | stream, inbound
           config      | Last discovery
           peers/%s    | Connection attempts
-          events      | 1 event, all stored events
+          events      | This page has 1 event.
           outbox      | Time to reach peers
           outbox      | 95 % within
           config      | not set: peers use the address they see

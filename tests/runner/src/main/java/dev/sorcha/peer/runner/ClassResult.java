@@ -14,10 +14,6 @@ record ClassResult(int passed, List<Problem> failed, List<Problem> skipped)
    */
   record Problem(String test, String details) implements Serializable {}
 
-  static ClassResult failure(String test, String details) {
-    return new ClassResult(0, List.of(new Problem(test, details)), List.of());
-  }
-
   /** Returns whether the tags selected no test of the class. */
   boolean isEmpty() {
     return passed == 0 && failed.isEmpty() && skipped.isEmpty();

@@ -2,6 +2,7 @@ package dev.sorcha.peer.runner;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.sorcha.peer.runner.ClassResult.Problem;
 import java.io.File;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -99,13 +101,14 @@ final class TestJvm {
 
   /** Runs a class. A crash or a timeout is its failure, after which this JVM must be stopped. */
   ClassResult run(String className, Duration timeout) throws IOException, InterruptedException {
-    FutureTask<ClassResult> call = new FutureTask<>(() -> call(className));
+    List<Problem> failed = new CopyOnWriteArrayList<>();
+    FutureTask<ClassResult> call = new FutureTask<>(() -> call(className, failed));
     Thread.startVirtualThread(call);
     String name = ClassResult.simpleName(className);
     try {
       return call.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException ended) {
-      return ClassResult.failure(name, "The JVM ended without a result: " + ended.getCause());
+      failed.add(new Problem(name, "The JVM ended without a result: " + ended.getCause()));
     } catch (TimeoutException hanging) {
       new ProcessBuilder(jdkProgram("jstack"), Long.toString(process.pid()))
           .redirectErrorStream(true)
@@ -114,18 +117,28 @@ final class TestJvm {
           .waitFor(EXIT_TIMEOUT);
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
-      return ClassResult.failure(
-          name,
-          "It timed out after %d s. Its output has a thread dump.".formatted(timeout.toSeconds()));
+      failed.add(
+          new Problem(
+              name,
+              "It timed out after %d s. Its output has a thread dump."
+                  .formatted(timeout.toSeconds())));
     }
+    return new ClassResult(0, List.copyOf(failed), List.of());
   }
 
-  private ClassResult call(String className) throws IOException, ClassNotFoundException {
+  private ClassResult call(String className, List<Problem> failed)
+      throws IOException, ClassNotFoundException {
     if (socket == null) {
       socket = listener.accept();
     }
     socket.write(UTF_8.encode(className + "\n"));
-    return (ClassResult) new ObjectInputStream(Channels.newInputStream(socket)).readObject();
+    while (true) {
+      Object message = new ObjectInputStream(Channels.newInputStream(socket)).readObject();
+      if (message instanceof ClassResult result) {
+        return result;
+      }
+      failed.add((Problem) message);
+    }
   }
 
   /** Returns the processor time of this JVM and all that it has started; zero except on Linux. */

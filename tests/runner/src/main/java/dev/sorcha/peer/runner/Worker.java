@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.ObjectOutputStream;
 import java.io.PrintWriter;
+import java.io.Serializable;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -26,17 +28,20 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
  * The main class of a {@link TestJvm}. It reads class names from a socket, and responds to each
- * with a {@link ClassResult}. The standard streams are left to the tests.
+ * with a {@link ClassResult}. Each failure also goes ahead of that at once, because the class may
+ * never end. The standard streams are left to the tests.
  */
 final class Worker implements TestExecutionListener {
 
   private final String className;
+  private final SocketChannel socket;
   private final List<Problem> failed = new ArrayList<>();
   private final List<Problem> skipped = new ArrayList<>();
   private int passed;
 
-  private Worker(String className) {
+  private Worker(String className, SocketChannel socket) {
     this.className = className;
+    this.socket = socket;
   }
 
   /** Takes the path of the socket and a JUnit tag expression. */
@@ -46,12 +51,8 @@ final class Worker implements TestExecutionListener {
       BufferedReader names =
           new BufferedReader(new InputStreamReader(Channels.newInputStream(socket), UTF_8));
       for (String name = names.readLine(); name != null; name = names.readLine()) {
-        ClassResult result = new Worker(name).run(session.getLauncher(), args[1]);
-        // An interrupt that a test has left behind would close the socket.
-        Thread.interrupted();
-        ObjectOutputStream response = new ObjectOutputStream(Channels.newOutputStream(socket));
-        response.writeObject(result);
-        response.flush();
+        Worker worker = new Worker(name, socket);
+        worker.send(worker.run(session.getLauncher(), args[1]));
       }
     }
     // Tests may have left threads that would keep the JVM alive.
@@ -80,7 +81,20 @@ final class Worker implements TestExecutionListener {
         StringWriter trace = new StringWriter();
         result.getThrowable().ifPresent(error -> error.printStackTrace(new PrintWriter(trace)));
         failed.add(new Problem(name(test), trace.toString()));
+        send(failed.getLast());
       }
+    }
+  }
+
+  private void send(Serializable message) {
+    // An interrupt that a test has left behind would close the socket.
+    Thread.interrupted();
+    try {
+      ObjectOutputStream out = new ObjectOutputStream(Channels.newOutputStream(socket));
+      out.writeObject(message);
+      out.flush();
+    } catch (IOException closed) {
+      throw new UncheckedIOException(closed);
     }
   }
 

@@ -19,8 +19,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the nested classes in real JVMs. No kind of failure may look like a pass. */
@@ -63,6 +65,19 @@ final class TestRunIT {
   static final class Hangs {
     @Test
     void run() throws InterruptedException {
+      new CountDownLatch(1).await();
+    }
+  }
+
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  static final class FailsAndThenHangs {
+    @Test
+    void first() {
+      Assertions.fail("the cause");
+    }
+
+    @Test
+    void second() throws InterruptedException {
       new CountDownLatch(1).await();
     }
   }
@@ -121,6 +136,15 @@ final class TestRunIT {
 
     assertThat(passes(Hangs.class)).isFalse();
     assertThat(printed.toString(UTF_8)).contains("timed out after 2 s");
+  }
+
+  @Test
+  void classThatTimesOutReportsItsEarlierFailures() throws Exception {
+    timeout = Duration.ofSeconds(20);
+
+    assertThat(passes(FailsAndThenHangs.class)).isFalse();
+    assertThat(printed.toString(UTF_8))
+        .contains("FailsAndThenHangs.first", "the cause", "timed out");
   }
 
   @Test

@@ -49,6 +49,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("system")
 final class ApplicationsPageIT {
 
+  private static final String JAVA_PAGE = "docs/develop/java.md";
+  private static final String SHADED_CLIENT = "client/target/shaded/sorcha-peer-client.jar";
   private static final String PRINT_PRICES =
       "import prices; print(*prices.db.execute('SELECT * FROM prices'))";
 
@@ -67,7 +69,25 @@ final class ApplicationsPageIT {
     started.forEach(Process::destroyForcibly);
   }
 
-  /** {@code ReleaseIT} runs the projects. */
+  @Test
+  void firstJavaProgramReadsWhatItPublishes() throws Exception {
+    try (Nodes nodes = new Nodes(root)) {
+      nodes.start(nodes.settings("peer-data").with(changes -> changes.localListeners = true));
+      Files.writeString(root.resolve("Orders.java"), programs(JAVA_PAGE, "java").getFirst());
+      String jar = Checkout.file(SHADED_CLIENT).toString();
+      assertThat(Checkout.read(JAVA_PAGE)).contains("java -cp " + SHADED_CLIENT + " Orders.java");
+
+      Process reader =
+          start(Command.JAVA, "--source", "17", "-cp", jar, "Orders.java", "peer-data");
+
+      assertThat(
+              CompletableFuture.supplyAsync(() -> reader.inputReader().lines().findFirst()).get())
+          .as(Files.readString(root.resolve("errors")))
+          .contains("order 1");
+    }
+  }
+
+  /** {@code ReleaseIT} runs the projects. The first Java program stands only on its page. */
   @Test
   void codeIsFromTheExampleProjects() throws Exception {
     String examples;
@@ -80,7 +100,7 @@ final class ApplicationsPageIT {
     }
     for (var blocks :
         List.of(
-            programs("docs/develop/java.md", "java"),
+            programs(JAVA_PAGE, "java").stream().skip(1).toList(),
             programs("docs/develop/typescript.md", "js"))) {
       assertThat(blocks)
           .isNotEmpty()

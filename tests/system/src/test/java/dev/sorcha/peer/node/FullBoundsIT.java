@@ -50,10 +50,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * 125 linked peers, slow callers and slow local applications fill the bounds of {@code
- * docs/internals/threats.md} together, and then the disk stalls. The archive node runs as the start
- * script runs it with 512 MiB, and knows a million transactions. It stays within that memory,
- * leaves a quarter of its heap free, and answers within a second. A minute after their end no
- * announcement is left, and the node is about as large as a minute after as many honest peers.
+ * design/threats.md} together, and then the disk stalls. The archive node runs as the start script
+ * runs it with 512 MiB, and knows a million transactions. It stays within that memory, leaves a
+ * quarter of its heap free, and answers within a second. A minute after their end no announcement
+ * is left, and the node is about as large as a minute after as many honest peers.
  *
  * <p>Needs Linux and root for the disk.
  */
@@ -139,7 +139,6 @@ final class FullBoundsIT {
           "peer_port_connections",
           "peer_port_message_bytes",
           "peer_port_request_bytes",
-          "rejected_transactions",
           "reputations",
           "whole_body_bytes");
 
@@ -159,8 +158,6 @@ final class FullBoundsIT {
               MaxInboundLinks: %d
             Retention:
               Archive: true
-            TransactionDistribution:
-              VerdictsStopSpreading: true
             NetworkAddress:
               StunServers: []
               HttpLookupServices: []

@@ -39,7 +39,6 @@ final class FullTables {
       store.subscribers().open(ShareOwner.EMBEDDED, "validator", 0, 0, "").get();
       store.save(new Change.Peers(List.of(), peers(closedPort)));
     }
-    insert(queue, 65_536, "verdicts SELECT randomblob(32), 'validator', i, 0, 'invalid', 1, 0");
     insert(queue, 10_000, "dead_letters SELECT i, randomblob(32), 100, 1, 1, 1, 1, 'refused', 0");
     insert(
         folder.resolve(FileNames.PEERS),

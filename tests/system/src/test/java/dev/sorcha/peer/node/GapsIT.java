@@ -188,6 +188,10 @@ final class GapsIT {
   /** Adds sequence 3, and damages the bytes of 2 so that only a read of them reveals it. */
   private void damageUnnoticed() throws Exception {
     submit("three");
+    damageUnnoticed("two");
+  }
+
+  private void damageUnnoticed(String text) throws Exception {
     node.close();
     // The restart empties the caches.
     List<TransactionStore> opened = new ArrayList<>();
@@ -202,9 +206,24 @@ final class GapsIT {
     node = Assemblies.withStore(settings, StartupLog.SILENT, recording).start();
     await().atMost(Nodes.SOON).until(() -> opened.getFirst().scrubPasses() > 0);
     Path segment = folder.resolve("tx_queue.db.log/0000000000000000001.log");
-    int place = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("two");
+    int place = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(text);
     try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
       file.write(ByteBuffer.wrap(new byte[] {'T'}), place);
+    }
+  }
+
+  @Test
+  void subscriberOfMessagesIsToldThatDamageHasSuspendedIt() throws Exception {
+    client().post("/topics/orders/messages", "seventeen");
+    await().atMost(Nodes.SOON).until(() -> get("/messages?after=0").body().contains("seventeen"));
+    damageUnnoticed("seventeen");
+    String stream = "/messages/stream?topics=orders&subscriber=billing&after=0";
+
+    // The first stream finds the damage, and the second is refused.
+    for (int i = 0; i < 2; i++) {
+      assertThat(get(stream).body())
+          .contains("SUBSCRIBER_SUSPENDED", "\"cause\":\"damaged\"")
+          .doesNotContain("pruned");
     }
   }
 
@@ -245,6 +264,19 @@ final class GapsIT {
     post("/subscribers/billing/resume", "");
     assertThat(sequences(events("subscriber=billing", 3))).containsExactly(1L, 2L, 3L);
     assertThat(get("/transactions/batch?after=0").body()).contains("one", "two", "three");
+  }
+
+  @Test
+  void dismissalOfAnotherCauseDismissesNothing() throws Exception {
+    loseSequences();
+    String request = "{\"code\":\"delivery.gap\",\"cause\":\"%s\"}";
+    String cause = new Gap(2, 5000, Gap.Cause.LOST).describe();
+    await().atMost(Nodes.SOON).until(() -> get("/health").body().contains('"' + cause + '"'));
+
+    assertThat(client().post("/health/dismiss", request.formatted("an earlier gap")).body())
+        .contains("\"dismissed\":false");
+    assertThat(client().post("/health/dismiss", request.formatted(cause)).body())
+        .contains("\"dismissed\":true");
   }
 
   @Test

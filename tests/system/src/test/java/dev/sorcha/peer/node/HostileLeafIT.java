@@ -10,6 +10,7 @@ import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.HopState;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.model.Transaction;
@@ -96,6 +97,7 @@ final class HostileLeafIT implements HostilePeer.Script {
       assertThat(heard).noneMatch(frame -> names(frame, unknown) || names(frame, live));
       assertThat(heard)
           .filteredOn(frame -> names(frame, small) || names(frame, large))
+          .filteredOn(frame -> !isNoStatement(frame))
           .as("responses that only repeat the leaf's own hashes")
           .hasOnlyElementsOfTypes(
               Frame.NotFound.class,
@@ -171,6 +173,15 @@ final class HostileLeafIT implements HostilePeer.Script {
         new Frame.Announce(List.of(new Announcement(INJECTED.id(), INJECTED.size())), true));
     awaitFrame(new Frame.Get(List.of(INJECTED.id()))::equals);
     peer.sendAll(new Frame.Body(INJECTED.id(), INJECTED));
+  }
+
+  /** The answer that a leaf also gets about a transaction that does not exist. */
+  private static boolean isNoStatement(Frame frame) {
+    return frame instanceof Frame.Trace.Told told
+        && told.state() == HopState.UNSHARED
+        && told.at().equals(Instant.EPOCH)
+        && told.from().isEmpty()
+        && told.reason().isEmpty();
   }
 
   private static boolean names(Frame frame, TxId id) {

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/** The attacks of one linked peer, by their keys in {@code docs/internals/threats.md}. */
+/** The attacks of one linked peer, by their keys in {@code design/threats.md}. */
 final class HostileScripts {
 
   /** Attacks that are protocol violations, or meet a limit of single peers. */

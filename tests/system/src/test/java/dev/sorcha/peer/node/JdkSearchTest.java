@@ -46,17 +46,16 @@ final class JdkSearchTest {
 
   @ParameterizedTest
   @CsvSource({
-    "apt-get, apt-get install openjdk-90-jdk-headless, apt-get install maven",
-    "dnf, dnf install java-90-openjdk-devel, dnf install maven",
-    "pacman, pacman -S jdk90-openjdk, pacman -S maven"
+    "apt-get, apt-get install openjdk-90-jdk-headless",
+    "dnf, dnf install java-90-openjdk-devel",
+    "pacman, pacman -S jdk90-openjdk"
   })
-  void oneMessageHasTheCommandsForEverythingMissing(String manager, String jdk, String maven)
-      throws Exception {
+  void oneMessageHasTheCommandsForEverythingMissing(String manager, String jdk) throws Exception {
     program("bin/" + manager, "");
     program("bin/apt-cache", "");
 
     assertThat(search())
-        .containsSubsequence("JDK 90 and Maven", "are missing", jdk, maven)
+        .containsSubsequence("JDK 90 and Maven", "are missing", jdk, "Unpack Maven from")
         .endsWith("\n78");
   }
 
@@ -77,11 +76,21 @@ final class JdkSearchTest {
     program("bin/apt-get", "");
     program("bin/readlink", "echo \"$2\"");
     program("bin/mvn", "");
-    program("lib/maven-core-3.6.3.jar", "");
+    program("lib/maven-core-3.9.16.jar", "");
 
     assertThat(search())
-        .contains("Maven (3.8 or later) is missing", "Unpack Maven from")
+        .contains("Maven (3.10 or later) is missing", "Unpack Maven from")
         .doesNotContain("apt-get");
+  }
+
+  @Test
+  void mavenWithATwoDigitMinorVersionIsNewEnough() throws Exception {
+    jdk("default", 90);
+    program("bin/readlink", "echo \"$2\"");
+    program("bin/mvn", "");
+    program("lib/maven-core-3.10.3.jar", "");
+
+    assertThat(search()).endsWith("/default\n0");
   }
 
   @Test

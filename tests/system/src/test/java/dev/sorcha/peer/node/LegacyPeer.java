@@ -147,6 +147,21 @@ final class LegacyPeer implements AutoCloseable {
     return "node-" + port();
   }
 
+  void register() {
+    var _ = discovery.registerPeer(RegisterPeerRequest.newBuilder().setPeerInfo(info()).build());
+  }
+
+  /** Stores these bytes, and notifies the node. */
+  void announce(byte[] bytes) {
+    var _ = transactions.notifyTransaction(notification(hold(bytes), bytes.length));
+  }
+
+  boolean canFetch(String hash) {
+    return transactions
+        .getTransaction(TransactionRequest.newBuilder().setTransactionHash(hash).build())
+        .getFound();
+  }
+
   /** Fetches a transaction from the node with {@code StreamTransaction}. */
   byte[] stream(String hash) {
     List<ByteString> chunks = new ArrayList<>();

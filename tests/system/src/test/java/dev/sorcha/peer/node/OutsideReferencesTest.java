@@ -2,6 +2,7 @@ package dev.sorcha.peer.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.app.cli.CliNames;
 import dev.sorcha.peer.support.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ final class OutsideReferencesTest {
               + ")");
 
   private static final Pattern DECISION =
-      Pattern.compile("\\b(?:docs/adr/|ADR" + GAP + ")(\\d{1,4})\\b");
+      Pattern.compile("\\b(?:design/adr/|ADR" + GAP + ")(\\d{1,4})\\b");
 
   private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
 
@@ -67,7 +68,7 @@ final class OutsideReferencesTest {
   @Test
   void everyCitedDecisionExists() throws IOException {
     List<String> decisions;
-    try (Stream<Path> files = Files.list(Checkout.root().resolve("docs/adr"))) {
+    try (Stream<Path> files = Files.list(Checkout.root().resolve("design/adr"))) {
       decisions = files.map(file -> file.getFileName().toString().substring(0, 4)).toList();
     }
     List<String> missing = new ArrayList<>();
@@ -89,7 +90,8 @@ final class OutsideReferencesTest {
     for (Path file : texts()) {
       String text = Files.readString(file);
       for (Matcher found = PAGE.matcher(text); found.find(); ) {
-        if (!Files.exists(Checkout.file(found.group()))) {
+        boolean isGenerated = found.group().equals(CliNames.REFERENCE_PAGE);
+        if (!isGenerated && !Files.exists(Checkout.file(found.group()))) {
           missing.add(place(file, text, found));
         }
       }

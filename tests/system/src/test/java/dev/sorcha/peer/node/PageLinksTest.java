@@ -48,13 +48,13 @@ final class PageLinksTest {
     assertThat(dead).isEmpty();
   }
 
-  /** The site takes its navigation from the table of contents. Decisions have their own list. */
+  /** The site takes its navigation from the table of contents. */
   @Test
   void tableOfContentsListsEveryPage() throws IOException {
     Path docs = Checkout.file("docs");
     List<String> links =
         Checkout.files(name -> name.endsWith(".md") && !name.equals("README.md")).stream()
-            .filter(page -> page.startsWith(docs) && !page.startsWith(docs.resolve("adr")))
+            .filter(page -> page.startsWith(docs))
             .map(page -> "](" + docs.relativize(page) + ")\n")
             .toList();
 

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of frames in {@code docs/internals/protocol.md} is that of {@code peer_link.proto}. */
+/** The table of frames in {@code design/protocol.md} is that of {@code peer_link.proto}. */
 final class ProtocolPageTest {
 
   private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| `([^|]+)` \\|");
@@ -32,7 +32,7 @@ final class ProtocolPageTest {
   }
 
   private static String section(String heading) throws IOException {
-    String page = Checkout.read("docs/internals/protocol.md");
+    String page = Checkout.read("design/protocol.md");
     int start = page.indexOf("\n## " + heading + "\n");
     assertThat(start).as(heading).isNotNegative();
     return page.substring(start, page.indexOf("\n## ", start + 1));

@@ -180,8 +180,8 @@ final class ReleasedLeafDataIT {
         .atMost(Nodes.SOON)
         .untilAsserted(() ->
             assertThat(hub.read("health").findValuesAsString("cause"))
-                .as("audit and billing have failures, but the validator has none")
-                .anyMatch(it -> it.endsWith("; 2 subscribers have rejections")));
+                .as("audit, billing and the validator")
+                .anyMatch(it -> it.endsWith("; 3 subscribers have rejections")));
     assertThat(acknowledgeAsBooks(hub, "books").path("acknowledged").asInt(0)).isEqualTo(13);
     assertThat(acknowledgeAsBooks(hub, "files").path("status").asInt(0)).isEqualTo(403);
     assertThat(PrivateNetwork.of(hub.dataDir()).orElseThrow().statements().roster().invitations())

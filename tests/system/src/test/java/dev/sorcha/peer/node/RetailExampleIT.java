@@ -139,7 +139,7 @@ final class RetailExampleIT {
 
   private static List<String> blocks(String language) throws IOException {
     return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-        .matcher(Checkout.read("docs/start/retail.md"))
+        .matcher(Checkout.read("examples/retail/README.md"))
         .results()
         .map(block -> block.group(1))
         .toList();

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node;
 
+import dev.sorcha.peer.api.service.validation.Validation;
 import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.base.loop.InputObserver;
 import dev.sorcha.peer.base.loop.Mailbox;
@@ -80,6 +81,10 @@ public final class SteppedNode {
 
   public void saveProgress() {
     engine.saveProgress();
+  }
+
+  public Optional<Validation> validation() {
+    return engine.validation();
   }
 
   public LeafService leaves() {

@@ -15,10 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/**
- * {@code docs/internals/threats.md} names tests that exist, and has every threat that comments
- * cite.
- */
+/** {@code design/threats.md} names tests that exist, and has every threat that comments cite. */
 final class ThreatsPageTest {
 
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))`");
@@ -29,7 +26,7 @@ final class ThreatsPageTest {
   @Test
   void everyNamedTestExistsAndEachRowHasOneInCi() throws IOException {
     Map<String, TestSource> sources = TestSource.readAll();
-    String page = Checkout.read("docs/internals/threats.md");
+    String page = Checkout.read("design/threats.md");
 
     assertThat(found(TEST, page)).isNotEmpty().isSubsetOf(sources.keySet());
     sources.values().removeIf(source -> !source.isInCi());
@@ -47,9 +44,7 @@ final class ThreatsPageTest {
       cited.addAll(found(CITED, Files.readString(file)));
     }
 
-    assertThat(cited)
-        .isNotEmpty()
-        .isSubsetOf(found(KEY, Checkout.read("docs/internals/threats.md")));
+    assertThat(cited).isNotEmpty().isSubsetOf(found(KEY, Checkout.read("design/threats.md")));
   }
 
   @Test
@@ -64,7 +59,7 @@ final class ThreatsPageTest {
             .forEach(resource -> known.add("{" + resource + "}"));
       }
     }
-    String page = Checkout.read("docs/internals/threats.md");
+    String page = Checkout.read("design/threats.md");
     List<String[]> bounds =
         page.substring(page.indexOf("## Resource limits"), page.indexOf("## Worst-case memory"))
             .lines()

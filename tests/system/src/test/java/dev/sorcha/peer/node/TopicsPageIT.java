@@ -12,10 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The verifier in {@code docs/internals/envelope.md} shares no code with the node, and agrees with
- * it.
- */
+/** The verifier in {@code design/envelope.md} shares no code with the node, and agrees with it. */
 @Tag("system")
 final class TopicsPageIT {
 
@@ -29,7 +26,7 @@ final class TopicsPageIT {
   })
   void verifierOfTheManualJudgesTheVector(String name, boolean isValid, @TempDir Path folder)
       throws Exception {
-    String page = Checkout.read("docs/internals/envelope.md");
+    String page = Checkout.read("design/envelope.md");
     String program = page.substring(page.indexOf("```js\n") + 6, page.lastIndexOf("```"));
     Path script = Files.writeString(folder.resolve("verify.cjs"), program);
     Path vector = Checkout.file("tests/data/envelopes/" + name + ".bin");

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of a page in {@code docs/start}, or the README's short path, in one shell and
- * checks their output. Only the ports are replaced, by free ones.
+ * Runs the commands of a guide, or the README's short path, in one shell and checks their output.
+ * Only the ports are replaced, by free ones.
  */
 @Tag("system")
 final class TutorialPageIT {
@@ -38,19 +38,14 @@ final class TutorialPageIT {
 
   @TempDir Path root;
 
+  private Duration scriptTimeout = Duration.ofMinutes(5);
+
   private record Step(String commands, List<String> expected) {}
 
   @Test
   @Timeout(value = 6, unit = TimeUnit.MINUTES)
   void commandsPrintWhatThePageShows() throws Exception {
-    follow("tutorial", 6);
-  }
-
-  @Test
-  @Tag("long")
-  @Timeout(value = 6, unit = TimeUnit.MINUTES)
-  void walkthroughPrintsWhatThePageShows() throws Exception {
-    follow("walkthrough", 6);
+    follow("tutorial", 7);
   }
 
   @Test
@@ -64,9 +59,22 @@ final class TutorialPageIT {
     install("python3", "'" + PythonPackage.installIn(root.resolve("python")) + "'");
     Files.createSymbolicLink(root.resolve("deploy"), Checkout.file("deploy"));
 
-    String printed = follow("vessel", 4);
+    String printed = follow("examples/vessel/README.md", "vessel", 4);
 
     assertThat(printed).doesNotContain("valve open");
+  }
+
+  @Test
+  @Timeout(value = 11, unit = TimeUnit.MINUTES)
+  void ledgerPrintsWhatThePageShows() throws Exception {
+    // The page starts eight nodes, one after the other.
+    scriptTimeout = Duration.ofMinutes(10);
+    install("python3", "'" + PythonPackage.installIn(root.resolve("python")) + "'");
+    Files.createSymbolicLink(root.resolve("examples"), Checkout.file("examples"));
+
+    String printed = follow("ledger", 5);
+
+    assertThat(printed).doesNotContain("pay eve");
   }
 
   @Test
@@ -122,9 +130,13 @@ final class TutorialPageIT {
     Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  /** Follows a page, which works in a folder of the same name, and returns all output. */
-  private String follow(String page, int minOutputs) throws Exception {
-    List<Step> steps = steps(withFreePorts(Checkout.read("docs/start/" + page + ".md")));
+  private String follow(String name, int minOutputs) throws Exception {
+    return follow("docs/start/" + name + ".md", name, minOutputs);
+  }
+
+  /** Follows a page, which works in a folder that it then deletes, and returns all output. */
+  private String follow(String page, String folder, int minOutputs) throws Exception {
+    List<Step> steps = steps(withFreePorts(Checkout.read(page)));
     assertThat(steps)
         .filteredOn(step -> !step.expected().isEmpty())
         .hasSizeGreaterThanOrEqualTo(minOutputs);
@@ -137,7 +149,7 @@ final class TutorialPageIT {
           .as("%s printed:%n%s", steps.get(i).commands(), outputs[i])
           .isEmpty();
     }
-    assertThat(root.resolve(page)).doesNotExist();
+    assertThat(root.resolve(folder)).doesNotExist();
     return String.join("", outputs);
   }
 
@@ -177,7 +189,7 @@ final class TutorialPageIT {
         .with("PATH", root + ":" + System.getenv("PATH"))
         // A mistake on the page must not make the test contact public servers or the router.
         .with(Command.NO_ADDRESS_LOOKUP)
-        .timeout(Duration.ofMinutes(5))
+        .timeout(scriptTimeout)
         .run()
         .output();
   }

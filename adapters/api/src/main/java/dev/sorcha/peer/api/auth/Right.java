@@ -10,6 +10,8 @@ public enum Right {
   READ,
   /** To submit transactions and verdicts. */
   SUBMIT,
+  /** To judge transactions before the node stores them. */
+  VALIDATE,
   /** To do everything, the other rights included. */
   OPERATE;
 

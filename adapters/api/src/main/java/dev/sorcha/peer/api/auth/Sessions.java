@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
@@ -21,12 +22,13 @@ import java.util.stream.Stream;
 /**
  * Dashboard sessions and sign-in links. They are only in memory, so a restart ends all sessions.
  *
- * <p>A request needs both the cookie and the key of a session (docs/adr/0029). No script can read
+ * <p>A request needs both the cookie and the key of a session (design/adr/0029). No script can read
  * the cookie, but browsers send it to every port of this machine. The page keeps the key, which no
  * other port receives. So neither a script in the page nor another server on this machine can take
  * over a session. Thread-safe.
  *
- * <p>Links and sessions have the rights of the token that opened them, and end with it.
+ * <p>Links and sessions have the rights of the token that opened them, and end with it. However a
+ * session ends, its streams end too.
  */
 public final class Sessions {
 
@@ -53,7 +55,10 @@ public final class Sessions {
 
   private record Link(String code, Grant grant, Instant until) {}
 
-  private record Open(Session session, Grant grant, Instant until) {}
+  private record Open(Session session, Access access, Instant until) {}
+
+  /** The rights of a session, and its open streams. */
+  public record Access(Grant grant, SessionStreams streams) {}
 
   /**
    * The secrets of one browser.
@@ -78,7 +83,7 @@ public final class Sessions {
   public synchronized String newCode(Grant grant) {
     forgetExpiredLinks();
     if (links.size() == MAX_LINKS) {
-      makeRoom(links, Link::grant, grant);
+      dispensable(links, Link::grant, grant).ifPresent(links::remove);
     }
     String code = secret();
     links.addLast(new Link(code, grant, clock.instant().plus(LINK_TTL)));
@@ -97,15 +102,18 @@ public final class Sessions {
   public synchronized Session open(Grant grant) {
     forgetIdle();
     if (sessions.size() == MAX_SESSIONS) {
-      makeRoom(sessions, Open::grant, grant);
+      dispensable(sessions, open -> open.access().grant(), grant)
+          .ifPresent(open -> endIf(open::equals));
     }
     Session session = new Session(secret(), secret());
-    sessions.addLast(new Open(session, grant, clock.instant().plus(IDLE_TIMEOUT)));
+    sessions.addLast(
+        new Open(
+            session, new Access(grant, new SessionStreams()), clock.instant().plus(IDLE_TIMEOUT)));
     return session;
   }
 
-  /** Finds the rights of the session to which both cookie and key belong. Extends the session. */
-  public synchronized Optional<Grant> grant(String cookie, String key) {
+  /** Finds the session to which both cookie and key belong, and extends it. */
+  public synchronized Optional<Access> access(String cookie, String key) {
     forgetIdle();
     Optional<Open> found =
         sessions.stream()
@@ -114,36 +122,41 @@ public final class Sessions {
             .findFirst();
     found.ifPresent(open -> {
       sessions.remove(open);
-      sessions.addLast(new Open(open.session(), open.grant(), clock.instant().plus(IDLE_TIMEOUT)));
+      sessions.addLast(new Open(open.session(), open.access(), clock.instant().plus(IDLE_TIMEOUT)));
     });
-    return found.map(Open::grant);
+    return found.map(Open::access);
   }
 
   /** Ends the session with this cookie. */
   public synchronized void end(String cookie) {
-    sessions.removeIf(open -> same(open.session().cookie(), cookie));
+    endIf(open -> same(open.session().cookie(), cookie));
   }
 
   /** Ends all links and sessions of other grants. */
   public synchronized void endUnless(Predicate<Grant> current) {
     links.removeIf(link -> !current.test(link.grant()));
-    sessions.removeIf(open -> !current.test(open.grant()));
+    endIf(open -> !current.test(open.access().grant()));
+  }
+
+  private void endIf(Predicate<Open> isOver) {
+    List<Open> over = sessions.stream().filter(isOver).toList();
+    sessions.removeAll(over);
+    over.forEach(open -> open.access().streams().end());
   }
 
   /**
-   * Removes the first entry of the application that would have the most with the new one. Among
+   * Returns the first entry of the application that would have the most with the new one. Among
    * equals, an operator's goes last.
    */
-  private static <T> void makeRoom(Deque<T> entries, Function<T, Grant> grantOf, Grant newcomer) {
+  private static <T> Optional<T> dispensable(
+      Deque<T> entries, Function<T, Grant> grantOf, Grant newcomer) {
     Map<String, Long> counts =
         Stream.concat(entries.stream().map(grantOf), Stream.of(newcomer))
             .collect(Collectors.groupingBy(Grant::name, Collectors.counting()));
     Comparator<Grant> byExcess =
         Comparator.<Grant>comparingLong(grant -> counts.getOrDefault(grant.name(), 0L))
             .thenComparing(grant -> !grant.has(Right.OPERATE));
-    entries.stream()
-        .reduce(BinaryOperator.maxBy(Comparator.comparing(grantOf, byExcess)))
-        .ifPresent(entries::remove);
+    return entries.stream().reduce(BinaryOperator.maxBy(Comparator.comparing(grantOf, byExcess)));
   }
 
   private void forgetExpiredLinks() {
@@ -153,7 +166,7 @@ public final class Sessions {
 
   private void forgetIdle() {
     Instant now = clock.instant();
-    sessions.removeIf(open -> hasEnded(open.until(), IDLE_TIMEOUT, now));
+    endIf(open -> hasEnded(open.until(), IDLE_TIMEOUT, now));
   }
 
   /** It also ends if the clock is set far back, which would otherwise prolong it. */

@@ -18,6 +18,11 @@ import java.util.stream.Stream;
  */
 public final class Tokens {
 
+  /** What a refused request should have shown. */
+  public static final String EXPECTED =
+      "Bearer and a token from 'sorcha-peer token add NAME --rights RIGHTS', or the operator's in"
+          + " api.token in the node's data folder";
+
   private static final String SCHEME = "Bearer ";
 
   private final Grant own;
@@ -38,6 +43,19 @@ public final class Tokens {
    */
   public static Tokens load(Path dataDir, ApiToken own, Optional<Path> configured)
       throws IOException {
+    return new Tokens(own, files(dataDir, configured));
+  }
+
+  /** Fails where a start would because of a token, and writes nothing. */
+  public static void check(Path dataDir, Optional<Path> configured) throws IOException {
+    if (Files.exists(dataDir.resolve(ApiToken.FILE))) {
+      var _ = ApiToken.load(dataDir);
+    }
+    var _ = files(dataDir, configured);
+  }
+
+  private static List<WatchedFile<List<Grant>>> files(Path dataDir, Optional<Path> configured)
+      throws IOException {
     List<WatchedFile<List<Grant>>> files = new ArrayList<>();
     files.add(watched(dataDir, dataDir.resolve(TokenFile.NAME)));
     if (configured.isPresent()) {
@@ -46,7 +64,7 @@ public final class Tokens {
       }
       files.add(watched(dataDir, configured.get()));
     }
-    return new Tokens(own, files);
+    return files;
   }
 
   private static WatchedFile<List<Grant>> watched(Path dataDir, Path file) throws IOException {
@@ -62,9 +80,16 @@ public final class Tokens {
 
   private static void requirePrivate(Path dataDir, Path file) throws IOException {
     // The modes of a mounted secret are those of the cluster.
-    if (Files.exists(file) && Files.getOwner(file).equals(Files.getOwner(dataDir))) {
+    if (Files.exists(file) && isOfNodesUser(dataDir, file)) {
       PrivateFile.require("api tokens", file);
     }
+  }
+
+  /** A folder that does not exist yet will belong to this user. */
+  private static boolean isOfNodesUser(Path dataDir, Path file) throws IOException {
+    return Files.exists(dataDir)
+        ? Files.getOwner(file).equals(Files.getOwner(dataDir))
+        : Files.getOwner(file).getName().equals(System.getProperty("user.name"));
   }
 
   /** Returns the valid lines. A file that is open to others can revoke tokens, but adds none. */
@@ -90,6 +115,15 @@ public final class Tokens {
       return Optional.empty();
     }
     String token = authorization.substring(SCHEME.length()).strip();
+    return find(token)
+        .or(() -> {
+          // It may have been added a moment ago.
+          files.forEach(WatchedFile::refreshIfTouched);
+          return find(token);
+        });
+  }
+
+  private Optional<Grant> find(String token) {
     // All are compared: the time of an answer does not tell which one was nearly right.
     Grant found = own.isFor(token) ? own : null;
     for (WatchedFile<List<Grant>> file : files) {

@@ -20,7 +20,7 @@ public record TopicRight(Right right, TopicFilter topics) {
     if (!word.startsWith(PUBLISH) && !word.startsWith(READ)) {
       throw new IllegalArgumentException(
           "rights (expected: one or more of"
-              + " read,submit,operate,publish:TOPIC,read:TOPIC,subscriber:NAME)");
+              + " read,submit,validate,operate,publish:TOPIC,read:TOPIC,subscriber:NAME)");
     }
     try {
       return new TopicRight(

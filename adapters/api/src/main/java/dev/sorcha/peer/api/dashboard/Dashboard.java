@@ -8,7 +8,7 @@ import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.listener.Binding;
 import dev.sorcha.peer.api.listener.ListenerNames;
 import dev.sorcha.peer.api.listener.OpenStreams;
-import dev.sorcha.peer.api.model.DashboardJson;
+import dev.sorcha.peer.api.model.dashboard.DashboardJson;
 import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.admin.NodeMonitor;

@@ -53,6 +53,7 @@ public final class DashboardFiles {
           "events",
           "config",
           "topics",
+          "values",
           "subscribers",
           "storage",
           "targets");

@@ -9,7 +9,7 @@ import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.JsonBody;
 import dev.sorcha.peer.api.listener.Binding;
 import dev.sorcha.peer.api.listener.ListenerNames;
-import dev.sorcha.peer.api.model.SessionJson;
+import dev.sorcha.peer.api.model.dashboard.SessionJson;
 import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.ErrorCode;
 import io.javalin.http.Context;
@@ -95,8 +95,18 @@ public final class SessionRoutes {
                             + " than "
                             + Sessions.LINK_TTL.toMinutes()
                             + " minutes)"));
+    endReplaced(ctx);
     ctx.header("Set-Cookie", names(ctx).cookieName() + "=" + session.cookie() + attributes(ctx));
     HttpListener.json(ctx, 200, new SessionJson.Opened(SessionJson.SESSION_SCHEMA, session.key()));
+  }
+
+  /** A browser has one cookie, so it could never again sign out of its earlier session. */
+  private void endReplaced(Context ctx) {
+    String cookie = ctx.cookie(names(ctx).cookieName());
+    String key = ctx.header(ApiAuthorizer.KEY_HEADER);
+    if (cookie != null && key != null && sessions.access(cookie, key).isPresent()) {
+      sessions.end(cookie);
+    }
   }
 
   public void close(Context ctx) {

@@ -2,7 +2,7 @@ package dev.sorcha.peer.api.dashboard;
 
 import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.httpserver.HttpListener;
-import dev.sorcha.peer.api.model.ScoreboardJson;
+import dev.sorcha.peer.api.model.dashboard.ScoreboardJson;
 import dev.sorcha.peer.api.service.admin.Admin;
 import dev.sorcha.peer.api.service.admin.NodeMonitor;
 import dev.sorcha.peer.base.facts.Measured;

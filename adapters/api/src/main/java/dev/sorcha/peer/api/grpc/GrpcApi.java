@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The API over gRPC ({@code node_api.proto}), with or without TLS, with a token. It has its own
- * server beside the HTTP one (docs/adr/0006).
+ * server beside the HTTP one (design/adr/0006).
  */
 public final class GrpcApi implements AutoCloseable {
 

@@ -62,9 +62,7 @@ final class GrpcAuthorizer implements ServerInterceptor {
     Optional<Grant> grant = shown == null ? Optional.empty() : tokens.authenticate(shown);
     if (grant.isEmpty()) {
       return refuse(
-          call,
-          ErrorCode.UNAUTHORIZED,
-          "authorization (expected: Bearer and the token in api.token in the node's data folder)");
+          call, ErrorCode.UNAUTHORIZED, "authorization (expected: " + Tokens.EXPECTED + ")");
     }
     if (!connections.claim(call.getAttributes(), grant.get().shareOwner())) {
       ServerCall.Listener<Q> refused =

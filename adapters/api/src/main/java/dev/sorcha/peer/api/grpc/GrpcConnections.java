@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the connections of the gRPC API, with or without TLS: gRPC has no limit. It uses an
- * internal type of gRPC, as the peer port does (docs/adr/0019).
+ * internal type of gRPC, as the peer port does (design/adr/0019).
  *
  * <p>A connection counts towards the share of the application that makes its first call. Until then
  * it may have to give way to a newer one.

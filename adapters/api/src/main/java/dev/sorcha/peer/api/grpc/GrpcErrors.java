@@ -41,6 +41,7 @@ public final class GrpcErrors {
           BAD_SUBSCRIBER,
           BAD_TOPIC,
           KEY_REUSED,
+          INVALID,
           EMPTY,
           TOO_LARGE,
           WRONG_CONTENT_TYPE,
@@ -54,6 +55,7 @@ public final class GrpcErrors {
           OTHER_NETWORK,
           SKETCH_TOO_SMALL,
           VALUES_OFF,
+          VALIDATION_OFF,
           NOT_OWNER,
           SUBSCRIBER_SUSPENDED,
           CURSOR_TOO_OLD ->
@@ -76,7 +78,8 @@ public final class GrpcErrors {
           DISK_LOW ->
           Status.Code.RESOURCE_EXHAUSTED;
       case INTERNAL -> Status.Code.INTERNAL;
-      case STORAGE_ERROR, SUBSCRIBER_MOVED, SHUTTING_DOWN, BUSY -> Status.Code.UNAVAILABLE;
+      case STORAGE_ERROR, VALIDATOR_ABSENT, SUBSCRIBER_MOVED, SHUTTING_DOWN, BUSY ->
+          Status.Code.UNAVAILABLE;
     };
   }
 }

@@ -18,6 +18,7 @@ import dev.sorcha.peer.api.service.reading.MessageQuery;
 import dev.sorcha.peer.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.api.service.reading.StartPoint;
 import dev.sorcha.peer.api.service.reading.TopicQuery;
+import dev.sorcha.peer.api.service.reading.Window;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.topics.envelope.MessageContent;
 import dev.sorcha.peer.topics.index.MessageSelection;
@@ -196,7 +197,7 @@ final class GrpcTopics {
         request.hasShared()
             ? Optional.of(GrpcDeliveries.terms(request.getShared()))
             : Optional.empty(),
-        MessageQuery.MIN_WINDOW,
+        Window.DEFAULT,
         Gate.parse(request.getAcceptList(), request.getCountExcess()));
   }
 

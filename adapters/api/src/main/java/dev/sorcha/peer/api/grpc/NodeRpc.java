@@ -4,6 +4,7 @@ import static dev.sorcha.peer.api.grpc.NodeMessages.fill;
 
 import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.auth.Grant;
+import dev.sorcha.peer.api.auth.Right;
 import dev.sorcha.peer.api.listener.OpenStreams;
 import dev.sorcha.peer.api.model.DrainJson;
 import dev.sorcha.peer.api.model.OutboxJson;
@@ -26,6 +27,7 @@ import dev.sorcha.peer.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.api.service.subscribers.Acknowledgements;
 import dev.sorcha.peer.api.service.subscribers.StoredSubscribers;
 import dev.sorcha.peer.api.service.subscribers.Verdicts;
+import dev.sorcha.peer.api.service.whereabouts.Whereabouts;
 import dev.sorcha.peer.core.boundary.DeadLetterMatch;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
@@ -275,8 +277,12 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
           TxId id = Ids.transaction(request.getHash());
           Grant grant = GrpcAuthorizer.grant();
           grant.requireStatus(services.messages(), id);
-          var status = StatusJson.of(submitter.status(id), grant.readableVerdicts(verdicts, id));
-          return fill(GetStatusResponse.newBuilder(), status).build();
+          boolean asks = (!request.hasAsk() || request.getAsk()) && grant.has(Right.READ);
+          var status = submitter.status(id);
+          Optional<Whereabouts> where =
+              asks ? Optional.of(services.locator().locate(status, true)) : Optional.empty();
+          var document = StatusJson.of(status, grant.readableVerdicts(verdicts, id), where);
+          return fill(GetStatusResponse.newBuilder(), document).build();
         });
   }
 
@@ -520,8 +526,7 @@ final class NodeRpc extends NodeServiceGrpc.NodeServiceImplBase {
                   request.getSubscriber(),
                   request.getHash(),
                   request.getAccepted(),
-                  request.getReason(),
-                  request.hasGaveUp() ? Optional.of(request.getGaveUp()) : Optional.empty());
+                  request.getReason());
           return JudgeResponse.newBuilder()
               .setHash(written.id().hex())
               .setRejected(written.rejected())

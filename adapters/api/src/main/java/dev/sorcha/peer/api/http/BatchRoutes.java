@@ -2,11 +2,13 @@ package dev.sorcha.peer.api.http;
 
 import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.httpserver.ApiAuthorizer;
+import dev.sorcha.peer.api.httpserver.BatchBody;
 import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.HttpStreams;
 import dev.sorcha.peer.api.httpserver.Parameter;
 import dev.sorcha.peer.api.httpserver.ProblemDetails;
 import dev.sorcha.peer.api.listener.OpenStreams;
+import dev.sorcha.peer.api.model.ApiJson;
 import dev.sorcha.peer.api.model.BatchJson;
 import dev.sorcha.peer.api.model.GapJson;
 import dev.sorcha.peer.api.model.TransactionJson;
@@ -27,12 +29,10 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import io.javalin.http.Context;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,10 +52,10 @@ import java.util.OptionalLong;
 final class BatchRoutes {
 
   /** Most transactions in a request or answer. */
-  static final int MAX = 1_024;
+  static final int MAX = BatchBody.MAX;
 
   /** Largest request. An answer ends before the transaction that would exceed it. */
-  static final int MAX_BYTES = 1 << 20;
+  static final int MAX_BYTES = BatchBody.MAX_BYTES;
 
   /**
    * Longest wait for a transaction, in seconds: shorter than the listener's time-out for idle
@@ -65,6 +65,8 @@ final class BatchRoutes {
 
   /** The header of an empty response with the cursor after the envelopes that it has left out. */
   private static final String NEXT_HEADER = "Sorcha-Next";
+
+  private static final String STORED_HEADER = "Sorcha-Stored";
 
   private static final int LENGTH_BYTES = Integer.BYTES;
   private static final int HEAD_BYTES = Long.BYTES + TxId.BYTES + LENGTH_BYTES;
@@ -95,58 +97,33 @@ final class BatchRoutes {
   void submit(Context ctx) throws IOException {
     HttpListener.requirePlain(ctx);
     List<BatchJson.Outcome> outcomes = new ArrayList<>();
-    try (BodyQuota.Reservation _ =
-        quota.reserve(ApiAuthorizer.callerOf(ctx).name(), ctx.req().getContentLengthLong())) {
+    BodyQuota.Reservation memory =
+        quota.reserve(ApiAuthorizer.callerOf(ctx).name(), ctx.req().getContentLengthLong());
+    try {
       submitter.submitAll(
-          parse(body(ctx)),
+          BatchBody.read(ctx.req().getInputStream(), ctx.req().getContentLengthLong()),
           ApiAuthorizer.submitterOf(ctx),
           Parameter.copyWait(ctx),
+          () -> {
+            memory.close();
+            sendHead(ctx);
+          },
           accepted -> outcomes.add(TransactionJson.Submitted.of(accepted)),
           refused -> outcomes.add(ProblemDetails.of(refused)));
+    } finally {
+      memory.close();
     }
     HttpListener.json(ctx, 200, outcomes);
   }
 
-  private static byte[] body(Context ctx) throws IOException {
-    if (ctx.req().getContentLengthLong() > MAX_BYTES) {
-      throw tooLarge("body (expected: <= " + MAX_BYTES + " bytes)");
+  /** Tells the caller that its next batch may follow while this one waits for copies. */
+  private static void sendHead(Context ctx) {
+    HttpListener.stream(ctx.header(STORED_HEADER, "all"), ApiJson.TYPE);
+    try {
+      ctx.res().flushBuffer();
+    } catch (IOException _) {
+      // The caller has left, and writing the body ends the request.
     }
-    InputStream in = ctx.req().getInputStream();
-    byte[] body = in.readNBytes(MAX_BYTES + 1);
-    if (body.length > MAX_BYTES) {
-      throw tooLarge("body (expected: <= " + MAX_BYTES + " bytes)");
-    }
-    return body;
-  }
-
-  private static ApiException tooLarge(String detail) {
-    return new ApiException(ErrorCode.TOO_LARGE, detail);
-  }
-
-  static List<byte[]> parse(byte[] body) {
-    if (body.length == 0) {
-      throw new ApiException(ErrorCode.EMPTY, "the batch is empty");
-    }
-    List<byte[]> bodies = new ArrayList<>();
-    ByteBuffer rest = ByteBuffer.wrap(body);
-    while (rest.hasRemaining()) {
-      int at = rest.position();
-      int length = rest.remaining() < LENGTH_BYTES ? -1 : rest.getInt();
-      if (length < 0 || length > rest.remaining()) {
-        throw new ApiException(
-            ErrorCode.BAD_REQUEST,
-            "body: invalid length at byte "
-                + at
-                + " (expected: 4 bytes, big-endian, then as many bytes; nothing was submitted)");
-      }
-      if (bodies.size() == MAX) {
-        throw tooLarge("body (expected: <= " + MAX + " transactions)");
-      }
-      int from = rest.position();
-      bodies.add(Arrays.copyOfRange(body, from, from + length));
-      rest.position(from + length);
-    }
-    return bodies;
   }
 
   /**

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses the binary body of {@code POST /messages}, which {@code docs/reference/messages.md}
+ * Parses the binary body of {@code POST /messages}, which {@code design/client-protocol.md}
  * describes.
  */
 final class BulkBody {

@@ -3,12 +3,14 @@ package dev.sorcha.peer.api.http;
 import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.HttpStreams;
+import dev.sorcha.peer.api.httpserver.Parameter;
 import dev.sorcha.peer.api.listener.OpenStreams;
 import dev.sorcha.peer.api.model.ApiJson;
 import dev.sorcha.peer.api.model.EventJson;
 import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.admin.NodeMonitor;
+import dev.sorcha.peer.api.service.reading.SearchTerm;
 import dev.sorcha.peer.base.facts.LoggedEvent;
 import dev.sorcha.peer.core.model.PeerNames;
 import io.javalin.http.Context;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -57,13 +60,15 @@ public final class EventRoutes {
   }
 
   /** Filter for events; empty values match all. */
-  private record Wanted(String kind, String severity, String code, String without)
+  private record Wanted(
+      String kind, String severity, String minSeverity, String code, String without)
       implements Predicate<LoggedEvent> {
 
     static Wanted of(Context ctx) {
       return new Wanted(
           oneOf(KINDS, "kind", word(ctx, "kind")),
           oneOf(SEVERITIES, "severity", word(ctx, "severity")),
+          oneOf(SEVERITIES, "minSeverity", word(ctx, "minSeverity")),
           word(ctx, "code"),
           word(ctx, "without"));
     }
@@ -90,6 +95,7 @@ public final class EventRoutes {
     public boolean test(LoggedEvent event) {
       return (kind.isEmpty() || kind.equals(event.kind()))
           && (severity.isEmpty() || severity.equals(event.severity()))
+          && SEVERITIES.indexOf(event.severity()) >= SEVERITIES.indexOf(minSeverity)
           && (code.isEmpty() || code.equals(event.code()))
           && !without.equals(event.code());
     }
@@ -97,7 +103,8 @@ public final class EventRoutes {
 
   /** Returns events after a sequence, or the newest ones, optionally before a sequence. */
   void list(Context ctx) {
-    Wanted wanted = Wanted.of(ctx);
+    PeerNames names = monitor.names();
+    Predicate<LoggedEvent> wanted = Wanted.of(ctx).and(mentioning(ctx, names));
     int limit = limit(ctx.queryParam("limit"));
     String after = ctx.queryParam("after");
     String before = ctx.queryParam("before");
@@ -106,7 +113,6 @@ public final class EventRoutes {
         after == null
             ? newest(wanted, before == null ? Long.MAX_VALUE : cursor("before", before), limit)
             : following(wanted, cursor("after", after), limit);
-    PeerNames names = monitor.names();
     List<LoggedEvent> events = page.events().stream().map(event -> event.named(names)).toList();
     HttpListener.json(
         ctx,
@@ -114,7 +120,22 @@ public final class EventRoutes {
         new EventJson.Page(EventJson.SCHEMA, events, page.last(), Math.max(newest, page.last())));
   }
 
-  private EventJson.Page following(Wanted wanted, long after, int limit) {
+  /** Searches what a person sees of an event, which includes its sentence and its peer's name. */
+  private static Predicate<LoggedEvent> mentioning(Context ctx, PeerNames names) {
+    Parameter.requireDecodable(ctx);
+    String text = ctx.queryParam("q");
+    if (text == null) {
+      return _ -> true;
+    }
+    SearchTerm term = new SearchTerm(text);
+    return stored -> {
+      LoggedEvent event = stored.named(names);
+      return term.isIn(String.join(" ", event.code(), event.kind(), event.text()))
+          || event.fields().values().stream().anyMatch(term::isIn);
+    };
+  }
+
+  private EventJson.Page following(Predicate<LoggedEvent> wanted, long after, int limit) {
     List<LoggedEvent> rows = monitor.events().after(after, MAX_LOOKED_AT);
     List<LoggedEvent> found = rows.stream().filter(wanted).limit(limit).toList();
     long last =
@@ -124,9 +145,17 @@ public final class EventRoutes {
     return new EventJson.Page(EventJson.SCHEMA, found, last, last);
   }
 
-  private EventJson.Page newest(Wanted wanted, long before, int limit) {
-    List<LoggedEvent> found =
-        monitor.events().before(before, MAX_LOOKED_AT).stream().filter(wanted).toList();
+  private EventJson.Page newest(Predicate<LoggedEvent> wanted, long before, int limit) {
+    List<LoggedEvent> found = new ArrayList<>();
+    long end = before;
+    for (int read = 0; read < MAX_LOOKED_AT && found.size() < limit; read += MAX) {
+      List<LoggedEvent> rows = monitor.events().before(end, MAX);
+      if (rows.isEmpty()) {
+        break;
+      }
+      found.addAll(0, rows.stream().filter(wanted).toList());
+      end = rows.getFirst().sequence();
+    }
     found = found.subList(Math.max(0, found.size() - limit), found.size());
     long last = found.isEmpty() ? 0 : found.getLast().sequence();
     return new EventJson.Page(EventJson.SCHEMA, found, last, last);

@@ -8,6 +8,7 @@ import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.admin.Admin;
 import dev.sorcha.peer.api.service.admin.NodeMonitor;
+import dev.sorcha.peer.api.service.reading.BodyPrefetcher;
 import dev.sorcha.peer.api.service.reading.Delivered;
 import dev.sorcha.peer.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.base.exchange.FileHead;
@@ -105,7 +106,7 @@ final class ExportRoute {
     }
     // Read first: later pruning must not go unnoticed. A bundle counts pruned transactions.
     boolean bundle = key0 != 0 || key1 != 0;
-    long start = bundle ? range.after() : Math.max(range.after(), reader.firstSequence() - 1);
+    long start = bundle ? range.after() : Math.max(range.after(), reader.completeFrom() - 1);
     FileHead head =
         new FileHead(
             FileHead.Kind.TRANSACTIONS,
@@ -140,11 +141,14 @@ final class ExportRoute {
     while (cursor < range.through() && !streams.closing()) {
       List<Delivered> rows = reader.list(cursor, bundle ? range.through() : 0, ROWS);
       gone += lost(Math.max(cursor, head.start()), rows, range.through());
-      for (Delivered row : rows) {
-        if (row.sequence() <= range.through() && wanted.test(row)) {
-          gone += write(out, file, row) ? 0 : 1;
-        }
-      }
+      gone +=
+          write(
+              out,
+              file,
+              rows.stream()
+                  .filter(row -> row.sequence() <= range.through())
+                  .filter(wanted)
+                  .toList());
       cursor = rows.isEmpty() ? range.through() : rows.getLast().sequence();
     }
     if (!streams.closing()) {
@@ -166,13 +170,24 @@ final class ExportRoute {
     return lost;
   }
 
-  /** Returns false if the bytes were pruned. */
-  private boolean write(OutputStream out, TransactionWriter file, Delivered row)
+  /** Returns the number of rows whose bytes were pruned. */
+  private int write(OutputStream out, TransactionWriter file, List<Delivered> rows)
       throws IOException {
-    if (row.sizeBytes() > Frame.MAX_WHOLE) {
-      return writeLarge(out, file, row);
+    BodyPrefetcher bodies = new BodyPrefetcher(reader, rows);
+    int gone = 0;
+    for (int i = 0; i < rows.size(); i++) {
+      Delivered row = rows.get(i);
+      boolean isWritten =
+          row.sizeBytes() > Frame.MAX_WHOLE
+              ? writeLarge(out, file, row)
+              : writeSmall(file, row, bodies.stored(i));
+      gone += isWritten ? 0 : 1;
     }
-    Optional<Transaction> body = reader.findStored(row.id());
+    return gone;
+  }
+
+  private static boolean writeSmall(
+      TransactionWriter file, Delivered row, Optional<Transaction> body) throws IOException {
     if (body.isPresent()) {
       file.add(row.sequence(), row.receivedAtMillis(), body.get());
     }

@@ -25,6 +25,7 @@ final class Handlers {
   final MessageRoutes messages;
   final TopicRoutes topics;
   final ValueRoutes values;
+  final ValidationRoutes validation;
   final ExportRoute exports;
   final SketchRoutes sketches;
   final ImportRoutes imports;
@@ -66,6 +67,7 @@ final class Handlers {
     this.messages = new MessageRoutes(services, streams, heartbeat);
     this.topics = new TopicRoutes(services);
     this.values = new ValueRoutes(services, memory, watches);
+    this.validation = new ValidationRoutes(services, memory);
     this.exports = new ExportRoute(services, streams);
     this.sketches = new SketchRoutes(services, exports, memory);
     this.imports = new ImportRoutes(services, memory);

@@ -37,13 +37,15 @@ final class HealthRoute {
   }
 
   void dismiss(Context ctx) throws IOException {
+    JsonBody body =
+        JsonBody.read(ctx, MAX_REQUEST_BYTES, "{\"code\":\"history.lost\"}", "code", "cause");
     FindingCode code =
-        JsonBody.read(ctx, MAX_REQUEST_BYTES, "{\"code\":\"history.lost\"}", "code")
-            .text("code")
+        body.text("code")
             .flatMap(FindingCode::of)
             .filter(FindingCode.dismissible()::contains)
             .orElseThrow(HealthRoute::notDismissible);
-    HttpListener.json(ctx, 200, HealthJson.Dismissal.of(code, admin.dismiss(code)));
+    HttpListener.json(
+        ctx, 200, HealthJson.Dismissal.of(code, admin.dismiss(code, body.text("cause"))));
   }
 
   private static ApiException notDismissible() {

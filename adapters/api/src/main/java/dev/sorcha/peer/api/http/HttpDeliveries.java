@@ -12,6 +12,7 @@ import dev.sorcha.peer.api.model.DeliveryJson;
 import dev.sorcha.peer.api.model.GapJson;
 import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.ErrorCode;
+import dev.sorcha.peer.api.service.reading.BodyPrefetcher;
 import dev.sorcha.peer.api.service.reading.Delivered;
 import dev.sorcha.peer.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.api.service.reading.Feed;
@@ -20,6 +21,7 @@ import dev.sorcha.peer.api.service.reading.SharingTerms;
 import dev.sorcha.peer.api.service.reading.StartPoint;
 import dev.sorcha.peer.api.service.subscribers.Subscriptions;
 import dev.sorcha.peer.base.facts.ShareOwner;
+import dev.sorcha.peer.core.model.Transaction;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +32,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * Streams deliveries after a cursor as server-sent events. The ID of an event is its sequence, so a
@@ -43,6 +48,9 @@ final class HttpDeliveries {
 
   static final byte[] HEARTBEAT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
   static final byte[] END_OF_EVENT = "\n\n".getBytes(StandardCharsets.US_ASCII);
+
+  /** A slow reader's whole window of such bodies fits into the buffers of its connection. */
+  private static final int MAX_RAW_BYTES = 4 << 10;
 
   private final DeliveryReader reader;
   private final Subscriptions subscriptions;
@@ -115,7 +123,8 @@ final class HttpDeliveries {
         () ->
             Parameter.flag(ctx, "shared")
                 ? subscriptions.join(caller, name, OptionalLong.of(cursor), terms(ctx))
-                : subscriptions.begin(caller, name, OptionalLong.of(cursor)));
+                : subscriptions.begin(
+                    caller, name, OptionalLong.of(cursor), StartParameters.window(ctx)));
   }
 
   static SharingTerms terms(Context ctx) {
@@ -154,7 +163,8 @@ final class HttpDeliveries {
    */
   private void write(Context ctx, Feed feed, GapWatch gaps, OptionalLong cursor, int bodyBytes)
       throws InterruptedException {
-    if (HttpListener.stream(ctx, HttpListener.EVENTS_TYPE)) {
+    boolean isRaw = Parameter.flag(ctx, "raw");
+    if (HttpListener.stream(ctx, isRaw ? HttpListener.BYTES_TYPE : HttpListener.EVENTS_TYPE)) {
       return;
     }
     try {
@@ -168,7 +178,12 @@ final class HttpDeliveries {
       while (!streams.closing()) {
         List<Delivered> rows = gaps.next(heartbeat);
         DeliveryRows json = new DeliveryRows(services, rows, bodyBytes);
-        writeBatch(out, feed, rows, index -> checked(json, index, feed, rows.get(index)));
+        writeBatch(
+            out,
+            feed,
+            rows,
+            index -> checked(json, index, feed, rows.get(index)),
+            isRaw ? smallBodiesOf(rows) : _ -> Optional.empty());
         writeGap(out, gaps);
         // A new stream from beyond a gap would not report it.
         if (feed.passedThrough() > 0 && feed.pendingGap().isEmpty() && !isNamed(ctx)) {
@@ -207,8 +222,20 @@ final class HttpDeliveries {
     return json;
   }
 
+  /** Returns a function that must be called once for each row, in their order. */
+  private Function<Delivered, Optional<Transaction>> smallBodiesOf(List<Delivered> rows) {
+    Predicate<Delivered> isSmall = row -> row.sizeBytes() <= MAX_RAW_BYTES;
+    BodyPrefetcher bodies = new BodyPrefetcher(reader, rows.stream().filter(isSmall).toList());
+    AtomicInteger next = new AtomicInteger();
+    return row -> isSmall.test(row) ? bodies.stored(next.getAndIncrement()) : Optional.empty();
+  }
+
   static void writeBatch(
-      OutputStream out, Feed feed, List<Delivered> rows, IntFunction<DeliveryJson.Row> json)
+      OutputStream out,
+      Feed feed,
+      List<Delivered> rows,
+      IntFunction<DeliveryJson.Row> json,
+      Function<Delivered, Optional<Transaction>> rawBodies)
       throws IOException {
     if (rows.isEmpty()) {
       out.write(HEARTBEAT);
@@ -217,6 +244,7 @@ final class HttpDeliveries {
     for (int index = 0; index < rows.size(); index++) {
       Delivered row = rows.get(index);
       DeliveryJson.Row data = json.apply(index);
+      Optional<Transaction> body = rawBodies.apply(row);
       if (!feed.sending(row)) {
         continue;
       }
@@ -225,6 +253,10 @@ final class HttpDeliveries {
           ("id: " + row.sequence() + "\nevent: transaction\ndata: ")
               .getBytes(StandardCharsets.US_ASCII));
       out.write(ApiJson.bytes(data));
+      if (body.isPresent()) {
+        out.write(("\nbytes: " + body.get().size() + "\n").getBytes(StandardCharsets.US_ASCII));
+        out.write(body.get().bytes());
+      }
       out.write(END_OF_EVENT);
     }
     out.flush();

@@ -174,6 +174,7 @@ final class ImportRoutes {
         batch.known,
         batch.old,
         tooLarge,
+        batch.invalid,
         damaged,
         complete,
         after,
@@ -187,6 +188,7 @@ final class ImportRoutes {
     private long bytes;
     private long stored;
     private long known;
+    private long invalid;
     private long old;
     private boolean offered;
     private long newestAt;
@@ -225,6 +227,7 @@ final class ImportRoutes {
                   : Optional.of(Instant.ofEpochMilli(Math.max(0, newestAt))));
       stored += answer.stored();
       known += answer.known();
+      invalid += answer.invalid();
       old += offered ? 0 : answer.stored() - answer.known();
       transactions.clear();
       bytes = 0;

@@ -267,9 +267,10 @@ final class MessageRoutes {
   private void writeBatch(
       Context ctx, MessageEvents.Form form, OutputStream out, Feed feed, List<Delivered> rows)
       throws IOException {
-    MessageEvents events = new MessageEvents(form, out);
     boolean isSilent = true;
-    try (MessageOpener opener = reader.opener()) {
+    // If a row ends the stream, closing the events still writes the messages before it.
+    try (MessageOpener opener = reader.opener();
+        MessageEvents events = new MessageEvents(form, out)) {
       opener.readAhead(rows);
       for (Delivered row : rows) {
         Optional<OpenedMessage> message = opener.next(feed, row);
@@ -334,12 +335,7 @@ final class MessageRoutes {
             : new StartPoint.After(HttpDeliveries.cursor("Last-Event-ID", lastEvent), ""),
         subscriber,
         Parameter.flag(ctx, "shared") ? Optional.of(HttpDeliveries.terms(ctx)) : Optional.empty(),
-        Parameter.number(
-            ctx,
-            "window",
-            MessageQuery.MIN_WINDOW,
-            MessageQuery.MIN_WINDOW,
-            MessageQuery.MAX_WINDOW),
+        StartParameters.window(ctx),
         StartParameters.gate(ctx));
   }
 

@@ -8,12 +8,16 @@ import dev.sorcha.peer.api.model.ProblemJson;
 import dev.sorcha.peer.api.schema.Content;
 import dev.sorcha.peer.api.schema.Schemas;
 import io.javalin.http.Context;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
@@ -44,6 +48,7 @@ final class OpenApi {
   private static final Map<String, byte[]> DOCUMENTS = new ConcurrentHashMap<>();
 
   private final Schemas schemas = new Schemas();
+  private final Properties notes = notes();
 
   private OpenApi() {}
 
@@ -57,6 +62,17 @@ final class OpenApi {
   /** Sends the document. Its server has the path prefix under which the client asked for it. */
   static void show(Context ctx) {
     ctx.contentType(ApiJson.TYPE).result(bytes(HttpListener.path(ctx, "")));
+  }
+
+  /** Reads the longer descriptions of operations, by their IDs. */
+  static Properties notes() {
+    try (InputStream in = OpenApi.class.getResourceAsStream("operations.properties")) {
+      Properties read = new Properties();
+      read.load(Objects.requireNonNull(in, "operations.properties"));
+      return read;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Map<String, Object> document(String prefix) {
@@ -93,7 +109,8 @@ final class OpenApi {
     Map<String, Object> described = schema("operationId", operation.id());
     described.put("tags", List.of(operation.path().split("/", -1)[3]));
     described.put("summary", operation.summary());
-    described.put("description", "Needs the right '" + operation.right().word() + "'.");
+    String right = "Needs the right '" + operation.right().word() + "'. ";
+    described.put("description", (right + notes.getProperty(operation.id(), "")).strip());
     List<Object> parameters = parameters(operation);
     if (!parameters.isEmpty()) {
       described.put("parameters", parameters);

@@ -57,6 +57,10 @@ record Operation(
       return new Query(name, schema, meaning, isHeader, true);
     }
 
+    static Query ask() {
+      return oneOf("ask", List.of("true", "false"), "With false, do not ask the linked peers");
+    }
+
     static Query[] copyWait() {
       return new Query[] {
         oneOf(

@@ -12,7 +12,6 @@ import dev.sorcha.peer.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.api.model.AddressJson;
 import dev.sorcha.peer.api.model.BanJson;
 import dev.sorcha.peer.api.model.BatchJson;
-import dev.sorcha.peer.api.model.DashboardJson;
 import dev.sorcha.peer.api.model.DeliveryJson;
 import dev.sorcha.peer.api.model.DrainJson;
 import dev.sorcha.peer.api.model.EventJson;
@@ -20,7 +19,6 @@ import dev.sorcha.peer.api.model.HealthJson;
 import dev.sorcha.peer.api.model.HopsJson;
 import dev.sorcha.peer.api.model.ImportJson;
 import dev.sorcha.peer.api.model.InvitationJson;
-import dev.sorcha.peer.api.model.LiveJson;
 import dev.sorcha.peer.api.model.LogLevelJson;
 import dev.sorcha.peer.api.model.NameJson;
 import dev.sorcha.peer.api.model.NetworkJson;
@@ -33,13 +31,15 @@ import dev.sorcha.peer.api.model.PreviewJson;
 import dev.sorcha.peer.api.model.ProblemJson;
 import dev.sorcha.peer.api.model.ReloadJson;
 import dev.sorcha.peer.api.model.RequestJson;
-import dev.sorcha.peer.api.model.ScoreboardJson;
-import dev.sorcha.peer.api.model.SessionJson;
 import dev.sorcha.peer.api.model.StatusJson;
 import dev.sorcha.peer.api.model.StorageJson;
 import dev.sorcha.peer.api.model.SubscriberJson;
 import dev.sorcha.peer.api.model.TraceJson;
 import dev.sorcha.peer.api.model.TransactionJson;
+import dev.sorcha.peer.api.model.dashboard.DashboardJson;
+import dev.sorcha.peer.api.model.dashboard.LiveJson;
+import dev.sorcha.peer.api.model.dashboard.ScoreboardJson;
+import dev.sorcha.peer.api.model.dashboard.SessionJson;
 import dev.sorcha.peer.api.schema.Content;
 import dev.sorcha.peer.api.schema.Schemas;
 import dev.sorcha.peer.api.service.admin.PeerState;
@@ -63,8 +63,8 @@ import java.util.stream.Stream;
 
 /**
  * The table of all routes of the API. Each entry has the path, the right that a token needs, the
- * handler, and what {@link OpenApi} says about the route. To add a route, add an entry here and a
- * row to {@code docs/reference/api.md}.
+ * handler, and what {@link OpenApi} says about the route. To add a route, add an entry here, and
+ * run {@code OpenApiIT} and {@code ApiPageTest} with {@code -Dupdate}.
  */
 final class Operations {
 
@@ -145,6 +145,7 @@ final class Operations {
               transactions(),
               TopicOperations.ALL,
               ValueOperations.ALL,
+              ValidationOperations.ALL,
               files(),
               subscribers(),
               SubscriberOperations.ALL,
@@ -266,6 +267,8 @@ final class Operations {
                 SINCE,
                 LAST,
                 text("prefix", "Only those whose hash begins with these 6 to 64 hex digits"),
+                text("q", "Search the plain transactions for this text, newest first"),
+                number("before", 0, Long.MAX_VALUE, "With q: the value of next, unless that is 0"),
                 number("limit", 1, StartPoint.Last.MAX, "Most transactions"),
                 BODIES,
                 BODY_BYTES)
@@ -291,6 +294,13 @@ final class Operations {
                     "gaps",
                     Schemas.schema("type", "boolean"),
                     "Also report a gap at once, as an event of its own"),
+                new Query(
+                    "raw",
+                    Schemas.schema("type", "boolean"),
+                    "Send bodies of up to 4 KiB as bytes, in a format that extends server-sent"
+                        + " events"),
+                TopicOperations.WINDOW,
+                TopicOperations.AUTO_WINDOW,
                 number(
                     "prefetch",
                     1,
@@ -315,7 +325,9 @@ final class Operations {
                 "How far it is",
                 on -> on.transactions::status)
             .forTopics(Right.SUBMIT)
-            .with(Query.copyWait())
+            .with(
+                Stream.concat(Stream.of(Query.copyWait()), Stream.of(Query.ask()))
+                    .toArray(Query[]::new))
             .answers(StatusJson.class),
         read(
                 "listMessageIds",
@@ -329,11 +341,12 @@ final class Operations {
                 "GET /api/v1/transactions/{hash}/trace",
                 "What this node saw of it",
                 on -> on.trace::show)
+            .with(Query.ask())
             .answers(TraceJson.class),
         read(
                 "getHops",
                 "GET /api/v1/transactions/{hash}/hops",
-                "What linked peers saw of it",
+                "Where it is, by the answers of linked peers",
                 on -> on.trace::hops)
             .answers(HopsJson.class));
   }
@@ -412,18 +425,12 @@ final class Operations {
             .forTopics()
             .takes(RequestJson.ReleaseRequest.class)
             .answers(SubscriberJson.Release.class),
-        // A rejection can stop the node from spreading a transaction.
         submit(
                 "judge",
                 "POST /api/v1/subscribers/{name}/verdicts",
                 "Record a verdict",
                 on -> on.subscribers::judge)
-            // It is not in the body, because the oldest nodes refuse unknown members there.
-            .with(
-                new Query(
-                    "gaveUp",
-                    Schemas.schema("type", "boolean"),
-                    "Whether a rejection comes from a handler that has failed"))
+            .with(new Query("gaveUp", Schemas.schema("type", "boolean"), "Has no effect"))
             .takes(RequestJson.VerdictRequest.class)
             .answers(SubscriberJson.Judged.class),
         read(
@@ -520,8 +527,10 @@ final class Operations {
                 AFTER,
                 number("before", 0, Long.MAX_VALUE, "Only events before this sequence"),
                 number("limit", 1, EventRoutes.MAX, "Most events"),
+                text("q", "Only events with this text in their code, kind, sentence or fields"),
                 oneOf("kind", EventRoutes.KINDS, "Only this kind"),
                 oneOf("severity", EventRoutes.SEVERITIES, "Only this severity"),
+                oneOf("minSeverity", EventRoutes.SEVERITIES, "Only this severity and worse ones"),
                 text("code", "Only this code"),
                 text("without", "Leave out this code"))
             .answers(EventJson.Page.class),
@@ -530,6 +539,7 @@ final class Operations {
                 AFTER,
                 oneOf("kind", EventRoutes.KINDS, "Only this kind"),
                 oneOf("severity", EventRoutes.SEVERITIES, "Only this severity"),
+                oneOf("minSeverity", EventRoutes.SEVERITIES, "Only this severity and worse ones"),
                 text("code", "Only this code"),
                 text("without", "Leave out this code"))
             .answers(new Content.Events(Map.of("event", LoggedEvent.class))),

@@ -10,11 +10,14 @@ import dev.sorcha.peer.api.service.Ids;
 import dev.sorcha.peer.api.service.admin.Admin;
 import dev.sorcha.peer.api.service.admin.NodeMonitor;
 import dev.sorcha.peer.base.facts.LoggedEvent;
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerInfo;
 import dev.sorcha.peer.core.model.PeerNames;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,7 +42,7 @@ final class PeerPing {
     if (!isOtherMember(peer)) {
       return pingDirectly(peer);
     }
-    if (find(peer)
+    if (find(admin.status(), peer)
         .filter(it -> !it.path().isEmpty() || it.info().address().isPresent())
         .isEmpty()) {
       return pingRelayed(peer);
@@ -51,30 +54,59 @@ final class PeerPing {
   }
 
   private PeerPingJson.Result pingDirectly(PeerId peer) {
-    PeerView before = view(peer);
-    if (!admin.pingPeer(peer)) {
-      throw unknown(peer);
-    }
+    Signs before = signsOf(peer);
+    boolean hasBegun = admin.pingPeer(peer);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    PeerView after = before;
-    while (!isOver(before, after) && System.nanoTime() < deadline) {
+    Signs after = before;
+    while (hasBegun
+        && !after.hasAnsweredSince(before)
+        && !after.hasFailedSince(before)
+        && System.nanoTime() < deadline) {
       pause();
-      after = view(peer);
+      after = signsOf(peer);
     }
-    boolean reply = isOver(before, after) && after.failures() <= before.failures();
+    boolean reply = after.hasAnsweredSince(before);
     PeerNames names = monitor.names();
     return new PeerPingJson.Result(
         PeerPingJson.SCHEMA,
         peer.hex(),
         after.info().address().map(Object::toString).orElse(""),
         reply,
-        reply ? ApiJson.fractionalMillis(after.roundTrip()) : null,
-        after.path(),
-        reply ? "" : failure(before, after),
+        reply ? ApiJson.fractionalMillis(after.row().flatMap(PeerView::roundTrip)) : null,
+        after.row().map(PeerView::path).orElse(""),
+        reply ? "" : hasBegun ? failure(before, after) : "it has no address that this node checks",
         why(peer),
-        after.transports().stream().map(PeerJson.Way::of).toList(),
+        after.row().stream().flatMap(it -> it.transports().stream()).map(PeerJson.Way::of).toList(),
         names.text(peer),
         names.isCertified(peer));
+  }
+
+  /**
+   * What the node knows about its checks of a peer.
+   *
+   * @param row empty if the peer has left the table
+   */
+  private record Signs(
+      PeerInfo info,
+      Optional<PeerView> row,
+      int failures,
+      String lastFailure,
+      Optional<Instant> nextCheck) {
+
+    /** Two round trips practically never take the same number of nanoseconds. */
+    boolean hasAnsweredSince(Signs before) {
+      return row.isPresent()
+          && failures <= before.failures
+          && (!row.flatMap(PeerView::roundTrip).equals(before.row.flatMap(PeerView::roundTrip))
+              || !row.flatMap(PeerView::reachedAt).equals(before.row.flatMap(PeerView::reachedAt)));
+    }
+
+    /** Failures in quick succession count once, but each moves the next check. */
+    boolean hasFailedSince(Signs before) {
+      return failures > before.failures
+          || (row.isEmpty() && before.row.isPresent())
+          || (row.isPresent() && failures > 0 && !nextCheck.equals(before.nextCheck));
+    }
   }
 
   /** This node's own name is certified only in a private network. */
@@ -105,14 +137,23 @@ final class PeerPing {
         true);
   }
 
-  private PeerView view(PeerId peer) {
-    return find(peer).orElseThrow(() -> unknown(peer));
+  private Signs signsOf(PeerId peer) {
+    NodeStatus status = admin.status();
+    return find(status, peer)
+        .map(it ->
+            new Signs(it.info(), Optional.of(it), it.failures(), it.lastFailure(), it.nextCheck()))
+        .or(() ->
+            status.network().absent().stream()
+                .filter(it -> it.info().id().equals(peer))
+                .findFirst()
+                .map(it ->
+                    new Signs(
+                        it.info(), Optional.empty(), it.tries(), it.lastFailure(), it.nextTry())))
+        .orElseThrow(() -> unknown(peer));
   }
 
-  private Optional<PeerView> find(PeerId peer) {
-    return admin.status().peers().stream()
-        .filter(view -> view.info().id().equals(peer))
-        .findFirst();
+  private static Optional<PeerView> find(NodeStatus status, PeerId peer) {
+    return status.peers().stream().filter(view -> view.info().id().equals(peer)).findFirst();
   }
 
   private static ApiException unknown(PeerId peer) {
@@ -120,18 +161,8 @@ final class PeerPing {
         ErrorCode.NO_SUCH_PEER, "peer " + peer.hex() + " is unknown to this node");
   }
 
-  /**
-   * Whether a new measurement has arrived. Two round trips practically never take the same number
-   * of nanoseconds.
-   */
-  private static boolean isOver(PeerView before, PeerView after) {
-    return !after.roundTrip().equals(before.roundTrip())
-        || after.failures() > before.failures()
-        || !after.reachedAt().equals(before.reachedAt());
-  }
-
-  private static String failure(PeerView before, PeerView after) {
-    return after.failures() > before.failures()
+  private static String failure(Signs before, Signs after) {
+    return after.hasFailedSince(before)
         ? after.lastFailure()
         : "no answer within " + TIMEOUT.toSeconds() + " s";
   }

@@ -8,6 +8,7 @@ import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.JsonBody;
 import dev.sorcha.peer.api.httpserver.Parameter;
 import dev.sorcha.peer.api.model.DeliveryJson;
+import dev.sorcha.peer.api.model.Notices;
 import dev.sorcha.peer.api.model.RejectionJson;
 import dev.sorcha.peer.api.model.TopicJson;
 import dev.sorcha.peer.api.service.ApiException;
@@ -29,11 +30,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that keep, list, retry and discard what subscribers have rejected. */
 final class RejectionRoutes {
 
   private static final int MAX_REQUEST_BYTES = 64 << 10;
+
+  private static final String SELECTION = "{\"positions\":[7]}";
 
   /** The part of a transaction that a list shows. */
   private static final int MAX_BODY_BYTES = 64 << 10;
@@ -62,13 +66,13 @@ final class RejectionRoutes {
     ApiAuthorizer.callerOf(ctx).requireRead(rejections, name, position);
     if (Parameter.flag(ctx, "expired")) {
       rejections.countExpired(name, position);
-      changed(ctx, 0);
+      changed(ctx, 0, null);
       return;
     }
     boolean isKept =
         rejections.add(
             name, position, body.text("reason").orElse(""), Parameter.flag(ctx, "countExcess"));
-    changed(ctx, isKept ? 1 : 0);
+    changed(ctx, isKept ? 1 : 0, null);
   }
 
   void list(Context ctx) {
@@ -76,6 +80,10 @@ final class RejectionRoutes {
     ApiAuthorizer.callerOf(ctx).requireView(subscribers, name);
     long after =
         HttpDeliveries.cursor("after", Objects.requireNonNullElse(ctx.queryParam("after"), "0"));
+    boolean withPositions = Parameter.flag(ctx, "positions");
+    if (withPositions) {
+      ApiAuthorizer.callerOf(ctx).require(Right.READ);
+    }
     List<RejectionJson.Row> rows = new ArrayList<>();
     long bytes = 0;
     try (MessageOpener opener = messages.opener()) {
@@ -97,7 +105,14 @@ final class RejectionRoutes {
             .map(RejectionJson.Counted::of)
             .toList();
     HttpListener.json(
-        ctx, 200, new RejectionJson.Page(RejectionJson.Page.SCHEMA, name, rows, counted));
+        ctx,
+        200,
+        new RejectionJson.Page(
+            RejectionJson.Page.SCHEMA,
+            name,
+            rows,
+            counted,
+            withPositions ? rejections.positions(name) : null));
   }
 
   /** A count names no topics, so the messages at both of its ends stand for them. */
@@ -154,17 +169,29 @@ final class RejectionRoutes {
   }
 
   void retry(Context ctx) throws IOException {
-    changed(ctx, rejections.retry(ctx.pathParam("name"), positions(ctx)));
+    String name = ctx.pathParam("name");
+    List<Long> positions =
+        positions(JsonBody.read(ctx, MAX_REQUEST_BYTES, SELECTION, "positions", "all"));
+    // Counted first, because the subscriber may resolve them at once.
+    int expired = rejections.countExpiredAmong(name, positions);
+    changed(
+        ctx,
+        rejections.retry(name, positions),
+        expired == 0 ? null : List.of(Notices.expiredRetries(expired)));
   }
 
   void discard(Context ctx) throws IOException {
-    changed(ctx, rejections.discard(ctx.pathParam("name"), positions(ctx)));
+    String name = ctx.pathParam("name");
+    JsonBody body =
+        JsonBody.read(ctx, MAX_REQUEST_BYTES, SELECTION, "positions", "all", "withoutCopy");
+    Optional<Long> counted = body.number("withoutCopy");
+    int count = rejections.discard(name, positions(body));
+    counted.ifPresent(sum -> rejections.resetCounts(name, sum));
+    changed(ctx, count, null);
   }
 
   /** Returns none for all. */
-  private static List<Long> positions(Context ctx) throws IOException {
-    JsonBody body =
-        JsonBody.read(ctx, MAX_REQUEST_BYTES, "{\"positions\":[7]}", "positions", "all");
+  private static List<Long> positions(JsonBody body) {
     List<Long> positions = body.numbers("positions");
     if (positions.isEmpty() != body.flag("all").orElse(false)) {
       throw new ApiException(ErrorCode.BAD_PARAMETER, "body (expected: either positions or all)");
@@ -172,11 +199,12 @@ final class RejectionRoutes {
     return positions;
   }
 
-  private static void changed(Context ctx, int count) {
+  private static void changed(Context ctx, int count, @Nullable List<String> notices) {
     HttpListener.json(
         ctx,
         200,
-        new RejectionJson.Changed(RejectionJson.Changed.SCHEMA, ctx.pathParam("name"), count));
+        new RejectionJson.Changed(
+            RejectionJson.Changed.SCHEMA, ctx.pathParam("name"), count, notices));
   }
 
   private String permitted(Context ctx) {

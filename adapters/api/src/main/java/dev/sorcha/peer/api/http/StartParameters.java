@@ -7,6 +7,7 @@ import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.HashPrefix;
 import dev.sorcha.peer.api.service.reading.Gate;
 import dev.sorcha.peer.api.service.reading.StartPoint;
+import dev.sorcha.peer.api.service.reading.Window;
 import io.javalin.http.Context;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,6 +57,13 @@ final class StartParameters {
   /** Returns what the reader accepts. */
   static Gate gate(Context ctx) {
     return Gate.parse(ctx.queryParams("accept"), Parameter.flag(ctx, "countExcess"));
+  }
+
+  /** Returns the window of an exclusive subscriber. */
+  static Window window(Context ctx) {
+    return new Window(
+        Parameter.number(ctx, "window", Window.MIN, Window.MIN, Window.MAX),
+        Parameter.flag(ctx, "autoWindow"));
   }
 
   /** Whether the node shall resume a subscriber of transactions that is suspended. */

@@ -48,7 +48,11 @@ final class SubscriberOperations {
               .forTopics()
               .with(
                   Query.number(
-                      "after", 0, Long.MAX_VALUE, "The last position of the previous page"))
+                      "after", 0, Long.MAX_VALUE, "The last position of the previous page"),
+                  new Query(
+                      "positions",
+                      Schemas.schema("type", "boolean"),
+                      "Add the positions of all rejections; needs the right to read everything"))
               .answers(RejectionJson.Page.class),
           Operation.of(
                   "retryRejections",
@@ -64,7 +68,7 @@ final class SubscriberOperations {
                   Right.OPERATE,
                   "Delete rejected items",
                   on -> on.rejections::discard)
-              .takes(RejectionJson.Selection.class)
+              .takes(RejectionJson.Discard.class)
               .answers(RejectionJson.Changed.class),
           Operation.of(
                   "extend",

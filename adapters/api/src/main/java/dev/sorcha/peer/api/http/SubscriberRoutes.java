@@ -5,6 +5,7 @@ import dev.sorcha.peer.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.JsonBody;
 import dev.sorcha.peer.api.httpserver.Parameter;
+import dev.sorcha.peer.api.model.Notices;
 import dev.sorcha.peer.api.model.SubscriberJson;
 import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.ErrorCode;
@@ -129,9 +130,7 @@ final class SubscriberRoutes {
     String hash = JsonBody.required("hash", body.text("hash"));
     boolean accepted = JsonBody.required("accepted", body.flag("accepted"));
     String words = body.text("reason").orElse("");
-    Optional<Boolean> gaveUp =
-        Optional.ofNullable(ctx.queryParam("gaveUp")).map(_ -> Parameter.flag(ctx, "gaveUp"));
-    Verdicts.Written written = verdicts.write(name, hash, accepted, words, gaveUp);
+    Verdicts.Written written = verdicts.write(name, hash, accepted, words);
     HttpListener.json(
         ctx,
         200,
@@ -194,7 +193,8 @@ final class SubscriberRoutes {
             moved.view().subscriber().acknowledged(),
             moved.view().behind(),
             moved.previous(),
-            moved.isPruned()));
+            moved.isPruned(),
+            Notices.ofMove(moved)));
   }
 
   private static StartPoint endOf(String word) {

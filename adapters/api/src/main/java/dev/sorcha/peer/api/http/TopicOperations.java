@@ -13,10 +13,10 @@ import dev.sorcha.peer.api.model.WaitJson;
 import dev.sorcha.peer.api.schema.Content;
 import dev.sorcha.peer.api.schema.Schemas;
 import dev.sorcha.peer.api.service.admin.TopicWaits;
-import dev.sorcha.peer.api.service.reading.MessageQuery;
 import dev.sorcha.peer.api.service.reading.SharingTerms;
 import dev.sorcha.peer.api.service.reading.StartPoint;
 import dev.sorcha.peer.api.service.reading.TopicQuery;
+import dev.sorcha.peer.api.service.reading.Window;
 import dev.sorcha.peer.topics.envelope.MessageMarks;
 import io.javalin.http.Handler;
 import java.util.List;
@@ -26,6 +26,16 @@ import java.util.stream.Stream;
 
 /** The part of {@link Operations} about topics. */
 final class TopicOperations {
+
+  static final Query WINDOW =
+      number(
+          "window",
+          Window.MIN,
+          Window.MAX,
+          "Most items of an exclusive subscriber without acknowledgement");
+
+  static final Query AUTO_WINDOW =
+      flag("autoWindow", "Add the items that were acknowledged in the last second to the window");
 
   private static final Content PAYLOAD =
       new Content.Bytes(
@@ -120,7 +130,7 @@ final class TopicOperations {
               .takes(
                   new Content.Bytes(
                       "Topics, keys and messages in the binary format of"
-                          + " docs/reference/messages.md."))
+                          + " design/client-protocol.md."))
               .answers(BULK_RESULTS),
           read("listTopics", "GET /api/v1/topics", "List topics", on -> on.topics::list)
               .with(
@@ -184,7 +194,8 @@ final class TopicOperations {
                       flag(
                           "raw",
                           "Send payloads as bytes, in a format that extends server-sent events"),
-                      flag("compact", "With raw: shorten the further messages of a request"),
+                      flag("blocks", "With raw: send a run of similar messages as one event"),
+                      flag("compact", "Has no effect; use blocks"),
                       flag(
                           "countExcess",
                           "Only count the messages that cannot be set aside within their origin's"
@@ -195,11 +206,8 @@ final class TopicOperations {
                           1,
                           SharingTerms.MAX_PREFETCH,
                           "Most messages of a shared stream without acknowledgement"),
-                      number(
-                          "window",
-                          MessageQuery.MIN_WINDOW,
-                          MessageQuery.MAX_WINDOW,
-                          "Most messages of an exclusive subscriber without acknowledgement"),
+                      WINDOW,
+                      AUTO_WINDOW,
                       number(
                           "ackSeconds",
                           1,

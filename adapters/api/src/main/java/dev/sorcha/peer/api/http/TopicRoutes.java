@@ -47,14 +47,18 @@ final class TopicRoutes {
     MessageSelection selection = waitsIn(text(ctx, "topics", caller.readablePatterns()));
     caller.requireRead(selection.topics());
     int limit = Parameter.number(ctx, "limit", TopicWaits.DEFAULT_LIMIT, 1, TopicWaits.MAX_LIMIT);
-    HttpListener.json(ctx, 200, WaitJson.WaitList.of(waits.list(selection, limit + 1), limit));
+    var strands = waits.list(selection, limit + 1);
+    HttpListener.json(ctx, 200, WaitJson.WaitList.of(strands, limit, waits.through()));
   }
 
   void release(Context ctx) throws IOException {
     JsonBody body =
-        JsonBody.read(ctx, MAX_REQUEST_BYTES, "{\"topics\":\"stock.*\"}", "topics", "origin");
+        JsonBody.read(
+            ctx, MAX_REQUEST_BYTES, "{\"topics\":\"stock.*\"}", "topics", "origin", "through");
     MessageSelection selection = waitsIn(JsonBody.required("topics", body.text("topics")));
-    long messages = waits.release(selection, body.text("origin"));
+    long messages =
+        waits.release(
+            selection, body.text("origin"), body.number("through").orElse(Long.MAX_VALUE));
     HttpListener.json(ctx, 200, WaitJson.ReleasedMessages.of(messages));
   }
 

@@ -2,6 +2,7 @@ package dev.sorcha.peer.api.http;
 
 import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.auth.Grant;
+import dev.sorcha.peer.api.auth.Right;
 import dev.sorcha.peer.api.httpserver.ApiAuthorizer;
 import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.Parameter;
@@ -18,11 +19,15 @@ import dev.sorcha.peer.api.service.publishing.Uploads;
 import dev.sorcha.peer.api.service.reading.DeliveryReader;
 import dev.sorcha.peer.api.service.reading.MessageReader;
 import dev.sorcha.peer.api.service.subscribers.Verdicts;
+import dev.sorcha.peer.api.service.whereabouts.Locator;
+import dev.sorcha.peer.api.service.whereabouts.Whereabouts;
+import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.TxId;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /** Routes that submit transactions and return their bytes and status. */
 final class TransactionRoutes {
@@ -37,6 +42,7 @@ final class TransactionRoutes {
   private final Submitter submitter;
   private final MessageReader messages;
   private final Verdicts verdicts;
+  private final Locator locator;
   private final Uploads uploads;
   private final int maxBytes;
 
@@ -45,6 +51,7 @@ final class TransactionRoutes {
     this.submitter = services.submitter();
     this.messages = services.messages();
     this.verdicts = services.verdicts();
+    this.locator = services.locator();
     this.uploads = uploads;
     this.maxBytes = uploads.maxBytes();
   }
@@ -72,12 +79,15 @@ final class TransactionRoutes {
     CopyWait wait = Parameter.copyWait(ctx);
     TxId id = Ids.transaction(ctx.pathParam("hash"));
     Grant grant = ApiAuthorizer.callerOf(ctx);
+    boolean asks = Parameter.asksPeers(ctx) && !wait.isWanted() && grant.has(Right.READ);
     grant.requireStatus(messages, id);
     if (wait.isWanted()) {
       submitter.awaitCopies(id, wait, grant.name());
     }
-    HttpListener.json(
-        ctx, 200, StatusJson.of(submitter.status(id), grant.readableVerdicts(verdicts, id)));
+    Report.TransactionStatus status = submitter.status(id);
+    Optional<Whereabouts> where =
+        asks ? Optional.of(locator.locate(status, true)) : Optional.empty();
+    HttpListener.json(ctx, 200, StatusJson.of(status, grant.readableVerdicts(verdicts, id), where));
   }
 
   /** Names the messages of an envelope, also for a token that may only publish them. */

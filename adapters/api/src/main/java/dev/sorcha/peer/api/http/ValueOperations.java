@@ -42,6 +42,10 @@ final class ValueOperations {
               .with(
                   text("origin", "Name or ID of the node that writes it; by default this node"),
                   text("key", "Only this key"),
+                  text("prefix", "Only a page of the keys that begin with this"),
+                  text("from", "Only a page of the keys from this one on"),
+                  number(
+                      "limit", 1, ValueRoutes.MAX_PAGE_KEYS, "Only a page of at most so many keys"),
                   text("after", "Wait until the etag differs from this; none waits for the table"),
                   number(
                       "confirmedAt",

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.api.http;
 
+import com.google.protobuf.ByteString;
 import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.auth.Grant;
 import dev.sorcha.peer.api.httpserver.ApiAuthorizer;
@@ -21,6 +22,7 @@ import dev.sorcha.peer.api.service.values.ValueTables;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import dev.sorcha.peer.topics.envelope.TopicFilter;
 import dev.sorcha.peer.values.Entry;
+import dev.sorcha.peer.values.KeyRange;
 import dev.sorcha.peer.values.Table;
 import dev.sorcha.peer.values.TableChanges;
 import dev.sorcha.peer.values.Values;
@@ -36,12 +38,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The routes that write and read tables of values. */
 final class ValueRoutes {
 
   static final int MAX_WAIT_SECONDS = 60;
+
+  static final int MAX_PAGE_KEYS = 1_000;
+
+  private static final int DEFAULT_PAGE_KEYS = 100;
 
   /** Shorter than the timeouts of most proxies. */
   private static final int DEFAULT_WAIT_SECONDS = 25;
@@ -159,6 +166,7 @@ final class ValueRoutes {
     var _ = ValueTables.checked(() -> key.map(Entry::keyOf));
     int seconds = Parameter.number(ctx, "wait", DEFAULT_WAIT_SECONDS, 0, MAX_WAIT_SECONDS);
     boolean wantsChanges = Parameter.flag(ctx, "changes") && key.isEmpty();
+    Optional<KeyRange> range = rangeOf(ctx);
     OptionalLong confirmedAt = Parameter.millis(ctx, "confirmedAt");
     Optional<SeenTable> seen =
         Optional.ofNullable(ctx.queryParam("after")).map(it -> new SeenTable(it, confirmedAt));
@@ -176,12 +184,42 @@ final class ValueRoutes {
       return;
     }
     try (SharedBudget.Lease lease = memory.lease(caller.name())) {
-      if (wantsChanges && seen.isPresent()) {
+      if (range.isPresent()) {
+        sendPage(ctx, table, range.get(), lease);
+      } else if (wantsChanges && seen.isPresent()) {
         sendChanges(ctx, table, seen.get(), lease);
       } else {
-        send(ctx, load(table, key, lease), null, null);
+        send(ctx, load(table, key, lease), null, null, null);
       }
     }
+  }
+
+  private static Optional<KeyRange> rangeOf(Context ctx) {
+    if (Stream.of("prefix", "from", "limit").allMatch(name -> ctx.queryParam(name) == null)) {
+      return Optional.empty();
+    }
+    if (ctx.queryParam("key") != null || Parameter.flag(ctx, "changes")) {
+      throw new ApiException(
+          ErrorCode.BAD_PARAMETER, "prefix, from and limit cannot be combined with key or changes");
+    }
+    int limit = Parameter.number(ctx, "limit", DEFAULT_PAGE_KEYS, 1, MAX_PAGE_KEYS);
+    return Optional.of(new KeyRange(keyOrEmpty(ctx, "prefix"), keyOrEmpty(ctx, "from"), limit));
+  }
+
+  private static ByteString keyOrEmpty(Context ctx, String name) {
+    String text = Objects.requireNonNullElse(ctx.queryParam(name), "");
+    return text.isEmpty() ? ByteString.EMPTY : ValueTables.checked(() -> Entry.keyOf(text));
+  }
+
+  /** A page ends with the first value that takes it beyond 256 KiB. */
+  private void sendPage(Context ctx, Table table, KeyRange range, SharedBudget.Lease lease)
+      throws IOException {
+    long bytes = table.totals().bytes();
+    if (bytes > BodyMemory.SMALL) {
+      memory.reserve(lease, Math.min(bytes, 2L * Entry.MAX_VALUE_BYTES));
+    }
+    KeyRange.Page page = tables.read(table, range);
+    send(ctx, page.content(), null, null, page.next().orElse(null));
   }
 
   /** Sends the whole table if the changes are forgotten, or if they are large and exceed it. */
@@ -194,9 +232,9 @@ final class ValueRoutes {
       changes = tables.readChanges(table, seen, bytes);
     }
     if (changes.isPresent()) {
-      send(ctx, changes.get().content(), seen.etag(), changes.get().deleted());
+      send(ctx, changes.get().content(), seen.etag(), changes.get().deleted(), null);
     } else {
-      send(ctx, tables.read(table, Optional.empty()), null, null);
+      send(ctx, tables.read(table, Optional.empty()), null, null, null);
     }
   }
 
@@ -215,11 +253,16 @@ final class ValueRoutes {
   }
 
   private void send(
-      Context ctx, Values.Content content, @Nullable String base, @Nullable List<String> deleted)
+      Context ctx,
+      Values.Content content,
+      @Nullable String base,
+      @Nullable List<String> deleted,
+      @Nullable String next)
       throws IOException {
     Table table = content.table();
     byte[] head =
-        ValueJson.Content.head(ValueJson.TableRow.of(table, tables), table.etag(), base, deleted);
+        ValueJson.Content.head(
+            ValueJson.TableRow.of(table, tables), table.etag(), base, deleted, next);
     ctx.contentType(ApiJson.TYPE);
     ctx.res().setContentLengthLong(head.length + content.json().size() + 1L);
     OutputStream out = new MinRate(System::nanoTime).of(ctx.res().getOutputStream());

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.api.httpserver;
 
 import dev.sorcha.peer.api.auth.Grant;
+import dev.sorcha.peer.api.auth.SessionStreams;
 import dev.sorcha.peer.api.auth.Sessions;
 import dev.sorcha.peer.api.auth.Tokens;
 import dev.sorcha.peer.api.listener.ListenerNames;
@@ -36,6 +37,9 @@ public final class ApiAuthorizer {
   /** Attribute of an authorised request with the caller's {@link Grant}. */
   private static final String GRANT = "grant";
 
+  /** Attribute of a page's request with the {@link SessionStreams} of its session. */
+  private static final String STREAMS = "session-streams";
+
   private final Tokens tokens;
   private final Sessions sessions;
   private final ListenerNames names;
@@ -65,17 +69,15 @@ public final class ApiAuthorizer {
     }
     String key = header(request, KEY_HEADER);
     if (shown.isEmpty() && !key.isEmpty()) {
-      Optional<Grant> bySession = sessions.grant(cookie(request), key);
+      Optional<Sessions.Access> bySession = sessions.access(cookie(request), key);
       if (bySession.isPresent()) {
-        request.setAttribute(GRANT, bySession.get());
+        request.setAttribute(GRANT, bySession.get().grant());
+        request.setAttribute(STREAMS, bySession.get().streams());
         return ofSession(request);
       }
     }
     return Optional.of(
-        new Refusal(
-            ErrorCode.UNAUTHORIZED,
-            "Authorization (expected: Bearer and the token in api.token in the node's data"
-                + " folder)"));
+        new Refusal(ErrorCode.UNAUTHORIZED, "Authorization (expected: " + Tokens.EXPECTED + ")"));
   }
 
   /**
@@ -96,6 +98,11 @@ public final class ApiAuthorizer {
   /** Returns the grant of a request; empty if its route needs none. */
   public static Optional<Grant> grantOf(Context ctx) {
     return Optional.ofNullable((Grant) ctx.req().getAttribute(GRANT));
+  }
+
+  /** Returns the streams of a request's session; empty if it came with a token. */
+  static Optional<SessionStreams> sessionOf(Context ctx) {
+    return Optional.ofNullable((SessionStreams) ctx.req().getAttribute(STREAMS));
   }
 
   /** Returns whose share an authorised request uses. Those without a token have one together. */

@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP/1.1 listener with or without TLS (docs/adr/0006): Javalin's routes on a minimal Jetty,
+ * An HTTP/1.1 listener with or without TLS (design/adr/0006): Javalin's routes on a minimal Jetty,
  * behind a {@link RequestFilter}. Routes may block. Every refusal is problem JSON, and no answer
  * contains a stack trace.
  */

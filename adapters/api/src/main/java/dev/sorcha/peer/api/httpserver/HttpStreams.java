@@ -1,9 +1,11 @@
 package dev.sorcha.peer.api.httpserver;
 
 import dev.sorcha.peer.api.auth.Grant;
+import dev.sorcha.peer.api.auth.SessionStreams;
 import dev.sorcha.peer.api.listener.OpenStreams;
 import dev.sorcha.peer.api.service.ApiException;
 import io.javalin.http.Context;
+import java.util.Optional;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.eclipse.jetty.server.Request;
 
@@ -14,7 +16,8 @@ public final class HttpStreams {
 
   /**
    * Runs a writer on this thread, in one of the limited slots for streams. The writer is
-   * interrupted when the client disconnects, its token is revoked, or the API closes.
+   * interrupted when the client disconnects, its token is revoked, its session ends, or the API
+   * closes.
    *
    * @return false if the writer was interrupted
    * @throws ApiException with TOO_MANY_STREAMS or SHUTTING_DOWN
@@ -24,10 +27,23 @@ public final class HttpStreams {
     Request request = ServletContextRequest.getServletContextRequest(ctx.req());
     streams.enter(caller);
     try {
-      streams.write(caller, () -> writeWatched(request, writer));
+      streams.write(caller, () -> writeInSession(ctx, () -> writeWatched(request, writer)));
       return true;
     } catch (InterruptedException ended) {
       return false;
+    }
+  }
+
+  private static void writeInSession(Context ctx, OpenStreams.Writer writer)
+      throws InterruptedException {
+    Optional<SessionStreams> session = ApiAuthorizer.sessionOf(ctx);
+    if (session.isPresent()) {
+      session.get().enter();
+    }
+    try {
+      writer.write();
+    } finally {
+      session.ifPresent(SessionStreams::leave);
     }
   }
 

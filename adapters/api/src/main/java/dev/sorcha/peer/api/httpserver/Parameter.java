@@ -47,6 +47,11 @@ public final class Parameter {
     return "true".equals(text);
   }
 
+  /** Whether to ask the linked peers about a transaction, which is the default. */
+  public static boolean asksPeers(Context ctx) {
+    return ctx.queryParam("ask") == null || flag(ctx, "ask");
+  }
+
   /**
    * Returns a number of the query.
    *

@@ -26,6 +26,8 @@ import org.eclipse.jetty.util.Callback;
  */
 final class RequestFilter extends Handler.Wrapper {
 
+  private static final String VALIDATION_PATH = "/api/v1/validation";
+
   private final ListenerNames names;
   private final Optional<ApiAuthorizer> authorizer;
   private final String prefix;
@@ -80,7 +82,10 @@ final class RequestFilter extends Handler.Wrapper {
 
   /** Takes a slot until the response is complete. Empty if the request may pass. */
   private Optional<ApiAuthorizer.Refusal> admit(Request request, Response response) {
-    ShareOwner owner = ApiAuthorizer.shareOwnerOf(request);
+    ShareOwner caller = ApiAuthorizer.shareOwnerOf(request);
+    boolean isValidator =
+        String.valueOf(request.getHttpURI().getPath()).startsWith(VALIDATION_PATH);
+    ShareOwner owner = isValidator ? caller.asValidator() : caller;
     IdleConnectionEvictor.keepOpen(request, response);
     try {
       boolean mustWait = !shares.tryEnter(owner);

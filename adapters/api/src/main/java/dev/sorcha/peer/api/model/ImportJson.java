@@ -14,6 +14,7 @@ public final class ImportJson {
    * @param known those of them that were known before
    * @param old new ones that peers cannot fetch from this node, because of their age
    * @param tooLarge transactions above this node's limit, which were left out
+   * @param invalid transactions that the validator has rejected
    * @param damaged damaged parts of the file, which were left out
    * @param complete whether the file has its end
    * @param after the last sequence before the import
@@ -25,6 +26,7 @@ public final class ImportJson {
       long known,
       long old,
       long tooLarge,
+      long invalid,
       long damaged,
       boolean complete,
       long after,

@@ -34,6 +34,10 @@ public final class InvitationJson {
       String state,
       NetworkJson.@Nullable Rights rights) {
 
+    public static List<Invitation> allOf(List<InvitationStatus> invitations) {
+      return invitations.stream().map(Invitation::of).toList();
+    }
+
     public static Invitation of(InvitationStatus invitation) {
       List<String> members = invitation.usedBy().stream().map(PeerId::hex).toList();
       return new Invitation(
@@ -58,6 +62,7 @@ public final class InvitationJson {
    *
    * @param restoredAt when the authority was restored from a backup, in Unix milliseconds, if it
    *     may not know the names that it gave after that backup; otherwise null
+   * @param notices its other consequences, as text
    */
   public record Invited(
       String schema,
@@ -66,7 +71,8 @@ public final class InvitationJson {
       long seconds,
       String invitation,
       int uses,
-      @Nullable Long restoredAt) {
+      @Nullable Long restoredAt,
+      @Nullable List<String> notices) {
 
     /** Converts a date of the wall clock for {@code restoredAt}. */
     public static @Nullable Long millis(Optional<Instant> date) {

@@ -120,6 +120,7 @@ public final class NetworkJson {
    * A list of the leaves whose rights were changed, with the effects of the change.
    *
    * @param widerInvitations the open invitations for such leaves that still grant more
+   * @param notices the same effects as text
    */
   public record ChangedRights(
       String schema,
@@ -128,22 +129,28 @@ public final class NetworkJson {
       String self,
       @Nullable String authority,
       List<RightsDifference> differences,
-      List<InvitationJson.Invitation> widerInvitations) {
+      List<InvitationJson.Invitation> widerInvitations,
+      @Nullable List<String> notices) {
     public static ChangedRights of(Members list, NetworkAdmin.ChangedRights change) {
+      List<RightsDifference> differences =
+          IntStream.range(0, change.after().size())
+              .mapToObj(i -> RightsDifference.of(change.before().get(i), change.after().get(i)))
+              .toList();
+      List<InvitationJson.Invitation> wider = InvitationJson.Invitation.allOf(change.wider());
       return new ChangedRights(
           list.schema(),
           list.network(),
           list.members(),
           list.self(),
           list.authority(),
-          IntStream.range(0, change.after().size())
-              .mapToObj(i -> RightsDifference.of(change.before().get(i), change.after().get(i)))
-              .toList(),
-          change.wider().stream().map(InvitationJson.Invitation::of).toList());
+          differences,
+          wider,
+          Notices.ofRights(differences, wider));
     }
   }
 
-  public record Removed(String schema, Row member) {}
+  /** A removed member, and the other consequences of its removal as text. */
+  public record Removed(String schema, Row member, @Nullable List<String> notices) {}
 
   public record Changed(String schema, String id) {}
 }

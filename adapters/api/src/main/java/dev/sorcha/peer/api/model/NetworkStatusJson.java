@@ -2,6 +2,7 @@ package dev.sorcha.peer.api.model;
 
 import dev.sorcha.peer.base.facts.Contents;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON document about the health of all members. Every age is measured at the response. */
@@ -18,6 +19,8 @@ public final class NetworkStatusJson {
    * @param attention the number of members with a warning or a critical problem
    * @param groups the number of different groups of members; 1 if all are online
    * @param members those that need attention first, and otherwise in the order of their names
+   * @param archives null unless two archive nodes are online
+   * @param tables at most 64 tables of values that this node writes
    */
   public record Overview(
       String schema,
@@ -28,15 +31,51 @@ public final class NetworkStatusJson {
       int attention,
       int groups,
       List<Member> members,
-      List<Link> links) {}
+      List<Link> links,
+      @Nullable Archives archives,
+      List<OwnTable> tables) {
+
+    public Overview {
+      // A node of 0.5.0 leaves them out.
+      tables = Objects.requireNonNullElse(tables, List.of());
+    }
+  }
+
+  /** A table of this node, and what the other members last reported about their copies. */
+  public record OwnTable(String topic, long version, List<Sites> sites) {}
+
+  /**
+   * The members whose copies of a table are alike.
+   *
+   * @param state compared with this node's version: one of newer, older, missing, unknown, same
+   * @param version null if the state is missing or unknown
+   * @param members their indexes
+   */
+  public record Sites(
+      String state, @Nullable Long version, boolean incomplete, List<Integer> members) {}
+
+  /**
+   * Whether the archive nodes that are online hold the same transactions.
+   *
+   * @param state one of same, different, unknown
+   * @param sameThrough the number of transactions at their last match
+   */
+  public record Archives(String state, long sameThrough) {}
+
+  /**
+   * The transactions that an archive node has.
+   *
+   * @param digest 16 hexadecimal digits, which do not depend on their order
+   */
+  public record Inventory(long transactions, String digest) {}
 
   /**
    * One member.
    *
-   * @param state one of online, silent, gone, left, unverified
+   * @param state one of online, silent, gone, left, revoked, unverified
    * @param severity that of the worst problem: one of ok, info, warning, critical
-   * @param group 0 if it is online or a leaf; members that were linked and fell silent together
-   *     share another
+   * @param group 0 if it is online, revoked or a leaf; members that were linked and fell silent
+   *     together share another
    * @param heardAgeMillis the time since its last sign of life
    * @param role full, read-only or leaf; empty if it is unknown
    * @param certificateUntil Unix milliseconds
@@ -81,6 +120,8 @@ public final class NetworkStatusJson {
    * @param behind transactions that it knows of and has not fetched yet
    * @param historyRemaining positions of an archive's log that it has yet to read
    * @param traffic null if the member has not reported it
+   * @param inventory null unless it is an archive node that has counted its transactions
+   * @param revocationLists at most 8 of the lists that it passes on, the newest first
    */
   public record Summary(
       long ageMillis,
@@ -94,7 +135,23 @@ public final class NetworkStatusJson {
       long behind,
       long historyRemaining,
       List<String> stuckSubscribers,
-      @Nullable Traffic traffic) {}
+      @Nullable Traffic traffic,
+      @Nullable Inventory inventory,
+      List<RevocationList> revocationLists) {
+
+    public Summary {
+      // A node of 0.5.0 leaves them out.
+      revocationLists = Objects.requireNonNullElse(revocationLists, List.of());
+    }
+  }
+
+  /**
+   * A revocation list of a company's own authority.
+   *
+   * @param issuer its common name; untrusted text
+   * @param issuedAt Unix milliseconds
+   */
+  public record RevocationList(String issuer, long issuedAt) {}
 
   /**
    * A member's traffic when it made its summary. Its wall clock has no part in these times.

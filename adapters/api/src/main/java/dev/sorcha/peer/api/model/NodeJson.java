@@ -98,7 +98,7 @@ public final class NodeJson {
    * The transfer of old transactions from and to archive nodes.
    *
    * @param archive whether this node keeps all transactions
-   * @param phase one of off, waiting, fetching, complete
+   * @param phase one of off, waiting, fetching, partial, complete
    * @param from ID of the archive node being read, or null
    * @param transactions fetched since the start
    * @param bytes of these

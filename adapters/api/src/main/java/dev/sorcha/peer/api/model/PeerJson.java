@@ -43,7 +43,7 @@ public final class PeerJson {
   /** Combines a peer's state in the table and its presence into the one word that people see. */
   public static String status(String state, String presence) {
     return switch (presence) {
-      case "silent", "gone", "left" -> presence;
+      case "silent", "gone", "left", "revoked", "refused" -> presence;
       default -> state;
     };
   }
@@ -83,7 +83,7 @@ public final class PeerJson {
    * @param failures consecutive failed checks; the node removes the peer when they exceed
    *     failureThreshold
    * @param lastFailure reason of the last failure, or empty
-   * @param presence one of answers, silent, gone, left, unlinked
+   * @param presence one of answers, silent, gone, left, revoked, refused, unlinked
    * @param since last contact with a peer that is silent, gone or has left
    * @param latencyAt time of the last measurement of latencyMs
    * @param score 10 for good standing, 0 for a new peer, less after protocol violations
@@ -91,7 +91,7 @@ public final class PeerJson {
    * @param name the peer's name, or empty; untrusted text
    * @param nameCertified whether the network's authority signed the name
    * @param status the word that commands and the dashboard show: online, slow, silent, failing,
-   *     gone, left or unverified
+   *     gone, left, revoked, refused or unverified
    * @param displayName what a member calls itself, or empty; show it only beside the name
    * @param linked whether the peer has a stream, which the path rest may carry too, and polled
    *     always does

@@ -24,6 +24,7 @@ public final class PreviewJson {
    * @param text the start of the payload, unless that is binary
    * @param truncated whether the payload is longer than that start
    * @param publishedAt by the origin's clock
+   * @param expiresAt only if it has a deadline
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record MessagePreview(
@@ -36,7 +37,8 @@ public final class PreviewJson {
       int size,
       @Nullable String text,
       boolean truncated,
-      long publishedAt) {
+      long publishedAt,
+      @Nullable Long expiresAt) {
 
     public static MessagePreview of(OpenedMessage message) {
       int size = message.content().payload().size();
@@ -50,7 +52,8 @@ public final class PreviewJson {
           size,
           startOf(message).orElse(null),
           size > PREVIEW_BYTES,
-          message.header().time());
+          message.header().time(),
+          message.expiresAt() == 0 ? null : message.expiresAt());
     }
   }
 

@@ -17,8 +17,21 @@ public final class RejectionJson {
   /** A request about the rejections at some positions, or all. */
   public record Selection(@Nullable List<Long> positions, @Nullable Boolean all) {}
 
-  /** The number of rejections that a request has added, retried or discarded. */
-  public record Changed(String schema, String name, int count) {
+  /**
+   * The same for a discard.
+   *
+   * @param withoutCopy also resets the counts, if they still have this sum
+   */
+  public record Discard(
+      @Nullable List<Long> positions, @Nullable Boolean all, @Nullable Long withoutCopy) {}
+
+  /**
+   * The number of rejections that a request has added, retried or discarded.
+   *
+   * @param notices what else the operator must know, as text
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Changed(String schema, String name, int count, @Nullable List<String> notices) {
     public static final String SCHEMA = "rejections-change/v1";
   }
 
@@ -60,9 +73,14 @@ public final class RejectionJson {
    * Some rejections of a subscriber, by position; none after the last.
    *
    * @param withoutCopy the same on every page
+   * @param positions those of the rejections on all pages, if the request asks for them
    */
   public record Page(
-      String schema, String name, List<Row> rejections, @Nullable List<Counted> withoutCopy) {
+      String schema,
+      String name,
+      List<Row> rejections,
+      @Nullable List<Counted> withoutCopy,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Long> positions) {
     public static final String SCHEMA = "rejections/v1";
   }
 }

@@ -65,6 +65,6 @@ public final class RequestJson {
 
   public record SignInRequest(@Nullable String code) {}
 
-  /** Names the finding to dismiss. */
-  public record DismissRequest(String code) {}
+  /** Names the finding to dismiss. With a cause, the finding must still have that. */
+  public record DismissRequest(String code, @Nullable String cause) {}
 }

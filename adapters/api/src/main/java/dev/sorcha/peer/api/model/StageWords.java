@@ -14,6 +14,7 @@ public final class StageWords {
       case CONFIRMING -> "confirming";
       case IN_CUSTODY -> "in-custody";
       case DEAD -> "dead";
+      case DISCARDED -> "discarded";
       case NOT_OURS -> "not-ours";
     };
   }

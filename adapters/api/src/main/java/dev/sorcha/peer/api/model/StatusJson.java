@@ -1,10 +1,12 @@
 package dev.sorcha.peer.api.model;
 
+import dev.sorcha.peer.api.service.whereabouts.Whereabouts;
 import dev.sorcha.peer.base.facts.SubscriberVerdict;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.PeerId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -20,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param echoes number of peers that announced it to this node
  * @param transfer progress while a body above 1 MiB is being fetched, or null
  * @param verdicts verdicts of subscribers, by name
- * @param reachable number of reachable peers; {@code reached} of them have it
+ * @param reachable number of reachable peers; {@code reached} of them answer that they have or had
+ *     it, or give no answer but have shown a copy
+ * @param where the answers of the linked peers, or null if they were not asked
  */
 public record StatusJson(
     String schema,
@@ -41,7 +45,8 @@ public record StatusJson(
     int reached,
     List<Trace> peers,
     @Nullable Transfer transfer,
-    List<SubscriberVerdict> verdicts) {
+    List<SubscriberVerdict> verdicts,
+    @Nullable WhereJson where) {
 
   private static final String SCHEMA = "transaction-status/v1";
 
@@ -58,7 +63,10 @@ public record StatusJson(
   /** Progress of a large body; {@code size} is 0 until it is known. */
   public record Transfer(long bytes, long size, int sources, int announcers) {}
 
-  public static StatusJson of(Report.TransactionStatus status, List<SubscriberVerdict> verdicts) {
+  public static StatusJson of(
+      Report.TransactionStatus status,
+      List<SubscriberVerdict> verdicts,
+      Optional<Whereabouts> where) {
     Set<PeerId> now = new HashSet<>(status.reachable());
     return new StatusJson(
         SCHEMA,
@@ -76,13 +84,27 @@ public record StatusJson(
         count(status, trace -> trace.fetched().isPresent()),
         count(status, trace -> trace.echoed().isPresent()),
         now.size(),
-        status.reached(),
+        where.map(it -> reached(status, it)).orElseGet(status::reached),
         status.traces().stream().map(of(now)).toList(),
         status
             .transfer()
             .map(it -> new Transfer(it.bytes(), it.sizeBytes(), it.sources(), it.announcers()))
             .orElse(null),
-        verdicts);
+        verdicts,
+        where.map(WhereJson::of).orElse(null));
+  }
+
+  private static int reached(Report.TransactionStatus status, Whereabouts where) {
+    Set<PeerId> holders = new HashSet<>();
+    status.traces().stream().filter(Report.PeerTrace::hasIt).forEach(it -> holders.add(it.peer()));
+    for (Whereabouts.Peer peer : where.peers()) {
+      switch (peer.place().state()) {
+        case HAS, PRUNED -> holders.add(peer.id());
+        case LACKS, INVALID -> holders.remove(peer.id());
+        case UNKNOWN -> {}
+      }
+    }
+    return (int) status.reachable().stream().distinct().filter(holders::contains).count();
   }
 
   /** Counts the peers with this property. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param p95Ms 95th percentile of the same times, or null
  * @param acceptedContents the messages and other transactions that {@code accepted} stands for
  * @param waitingContents the same for {@code waiting}; null if the node has not counted them
+ * @param discarded number of dead letters discarded since the node's start
  */
 public record SubmissionsJson(
     long accepted,
@@ -36,7 +37,8 @@ public record SubmissionsJson(
     @Nullable Double p50Ms,
     @Nullable Double p95Ms,
     @Nullable Contents acceptedContents,
-    @Nullable Contents waitingContents) {
+    @Nullable Contents waitingContents,
+    long discarded) {
 
   static SubmissionsJson of(SubmissionStats figures, NodeStatus now, ContentCounter contents) {
     return new SubmissionsJson(
@@ -52,7 +54,8 @@ public record SubmissionsJson(
         millis(figures.p50Seconds()),
         millis(figures.p95Seconds()),
         contents.accepted(figures),
-        contents.waiting(now.queue()).orElse(null));
+        contents.waiting(now.queue()).orElse(null),
+        figures.discarded());
   }
 
   private static String reason(NodeStatus now) {
@@ -60,7 +63,9 @@ public record SubmissionsJson(
       return "";
     }
     if (now.reachable() == 0) {
-      return "no peer is connected";
+      return now.leaves().isEmpty()
+          ? "no peer is connected"
+          : "only leaves are connected; they get their topics, but their copies do not count";
     }
     if (now.queue().peerMissing()) {
       return "every connected peer has it; waiting for a missing peer";

@@ -44,6 +44,8 @@ public final class SubscriberJson {
    * @param expired the number of messages that had expired before it could handle them
    * @param next the item at which its handler fails, or else its oldest unacknowledged one
    * @param failure the handler's last error, until that item is acknowledged
+   * @param skipped the sequence of a skipped item on which the handler may still hang, because it
+   *     has shown no progress since; otherwise 0
    * @param pendingGap only if the node may lack messages after its cursor
    */
   public record Row(
@@ -67,6 +69,7 @@ public final class SubscriberJson {
       long expired,
       @Nullable Item next,
       @Nullable HandlerFailure failure,
+      long skipped,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable GapJson pendingGap) {
 
     public static Row of(SubscriberControl.Status status) {
@@ -93,6 +96,7 @@ public final class SubscriberJson {
           view.expired(),
           status.next().map(Item::of).orElse(null),
           status.failure().orElse(null),
+          status.skipped(),
           view.pendingGap().map(GapJson::of).orElse(null));
     }
 
@@ -142,9 +146,16 @@ public final class SubscriberJson {
    *
    * @param previous the cursor before the move
    * @param pruned whether the node may have pruned some of what was asked for
+   * @param notices the consequences, as text
    */
   public record Moved(
-      String schema, String name, long acknowledged, long behind, long previous, boolean pruned) {
+      String schema,
+      String name,
+      long acknowledged,
+      long behind,
+      long previous,
+      boolean pruned,
+      @Nullable List<String> notices) {
     public static final String SCHEMA = "subscriber-move/v1";
   }
 

@@ -1,13 +1,12 @@
 package dev.sorcha.peer.api.model;
 
+import dev.sorcha.peer.api.service.whereabouts.Place;
+import dev.sorcha.peer.api.service.whereabouts.Whereabouts;
 import dev.sorcha.peer.base.facts.Trail;
 import dev.sorcha.peer.base.loop.NodeClock;
-import dev.sorcha.peer.core.boundary.NodeStatus;
-import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param held whether this node has a verified copy
  * @param here arrival at this node, or null
  * @param more number of steps that were not kept
- * @param peers known peers, at most {@value #MAX_PEERS}, with their copies
+ * @param peers other nodes, with their copies
  * @param partitionSigns reasons to suspect a network partition; empty if there are none
+ * @param hops the answers of the linked peers
  */
 public record TraceJson(
     String schema,
@@ -33,14 +33,10 @@ public record TraceJson(
     List<Step> steps,
     int more,
     List<Peer> peers,
-    List<String> partitionSigns) {
+    List<String> partitionSigns,
+    HopsJson hops) {
 
   private static final String SCHEMA = "trace/v1";
-  static final int MAX_PEERS = 200;
-
-  /** Facts of a trace besides its steps. */
-  public record Facts(
-      String hash, PeerId node, String name, boolean held, NodeStatus status, Instant now) {}
 
   /**
    * Arrival of the transaction.
@@ -56,28 +52,27 @@ public record TraceJson(
   /**
    * One peer and its copy.
    *
-   * @param has whether the peer has shown that it has the bytes
-   * @param since time of that proof, or null
-   * @param why the proof, or the reason why the peer may lack the transaction
+   * @param has whether the peer answers that it has the bytes
+   * @param since time at which it first showed a copy to this node, or null
+   * @param why an explanation, or empty
    */
   public record Peer(
       String id, boolean reachable, boolean has, @Nullable Double since, String why) {}
 
-  public static TraceJson of(Facts facts, Trail trace) {
+  public static TraceJson of(PeerId node, String name, Whereabouts where) {
+    Trail trail = where.trail();
     return new TraceJson(
         SCHEMA,
-        facts.hash(),
-        facts.node().hex(),
-        facts.name(),
-        facts.held(),
-        arrival(trace.steps()),
-        trace.steps().stream().map(TraceJson::step).toList(),
-        trace.more(),
-        facts.status().peers().stream()
-            .limit(MAX_PEERS)
-            .map(peer -> peer(peer, trace.steps(), facts))
-            .toList(),
-        facts.status().network().partitionSigns());
+        where.answers().id().hex(),
+        node.hex(),
+        name,
+        where.here().state() == Place.State.HAS,
+        arrival(trail.steps()),
+        trail.steps().stream().map(TraceJson::step).toList(),
+        trail.more(),
+        where.peers().stream().map(peer -> peer(peer, trail)).toList(),
+        where.partitionSigns(),
+        HopsJson.of(where));
   }
 
   private static @Nullable Arrival arrival(List<Trail.Step> steps) {
@@ -108,61 +103,16 @@ public record TraceJson(
     return new Step(millis(step.at()), step.what().word(), hex(step.peer()), step.detail());
   }
 
-  private static Peer peer(PeerView view, List<Trail.Step> all, Facts facts) {
-    PeerId id = view.info().id();
-    List<Trail.Step> steps = new ArrayList<>();
-    for (Trail.Step step : all) {
-      if (step.peer().equals(Optional.of(id))) {
-        steps.add(step);
-      }
-    }
-    for (Trail.Step step : steps) {
-      if (step.what().peerHasIt()) {
-        return new Peer(id.hex(), view.reachable(), true, millis(step.at()), shown(step));
-      }
-    }
-    return new Peer(id.hex(), view.reachable(), false, null, why(view, steps, facts));
-  }
-
-  private static String shown(Trail.Step step) {
-    return switch (step.what()) {
-      case CUSTODY -> "acknowledged a copy on its disk";
-      case SERVED -> "fetched it from this node";
-      case ARRIVED, AGAIN -> "sent it";
-      default -> step.detail().isEmpty() ? "announced it" : step.detail();
-    };
-  }
-
-  private static String why(PeerView view, List<Trail.Step> steps, Facts facts) {
-    String past = "";
-    for (Trail.Step step : steps) {
-      past =
-          switch (step.what()) {
-            case DECLINED -> "refused it: " + step.detail();
-            case FAILED -> step.detail();
-            case TOLD -> "announced to it; no sign of a copy";
-            case PUSHED -> "sent to it; not acknowledged";
-            case WANTED -> "requested it; no sign of a copy";
-            default -> past;
-          };
-    }
-    if (view.reachable()) {
-      return past.isEmpty() ? "linked; not announced to it" : past;
-    }
-    String cut = cutOff(view, facts.now());
-    return past.isEmpty() ? cut : past + "; now " + cut;
-  }
-
-  private static String cutOff(PeerView view, Instant now) {
-    String heard =
-        view.lastSeen()
-            .map(at -> ", last contact " + Duration.between(at, now).toSeconds() + " s ago")
-            .orElse("");
-    if (view.failures() == 0) {
-      return "not linked to this node" + heard;
-    }
-    String times = view.failures() == 1 ? "once" : view.failures() + " times";
-    return "unreachable" + heard + ", failed " + times + ": " + view.lastFailure();
+  private static Peer peer(Whereabouts.Peer peer, Trail trail) {
+    Double since =
+        trail.steps().stream()
+            .filter(step -> step.what().peerHasIt() && step.peer().equals(Optional.of(peer.id())))
+            .findFirst()
+            .map(step -> millis(step.at()))
+            .orElse(null);
+    Place place = peer.place();
+    return new Peer(
+        peer.id().hex(), peer.isLinked(), place.state() == Place.State.HAS, since, place.reason());
   }
 
   private static @Nullable String hex(Optional<PeerId> peer) {

@@ -8,6 +8,7 @@ import dev.sorcha.peer.values.Write;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON documents about tables of values. Times are Unix milliseconds. */
@@ -69,6 +70,7 @@ public final class ValueJson {
    * @param keys their number in the whole table, also if only one was requested
    * @param base only if the response has changes: the etag of the table to which they apply
    * @param deleted only with {@code base}: the keys to remove from that table
+   * @param next only for a page that another follows: the value of {@code from} for that one
    * @param values must be the last member. With {@code base}, it has only the keys to set
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -83,11 +85,16 @@ public final class ValueJson {
       String etag,
       @Nullable String base,
       @Nullable List<String> deleted,
+      @Nullable String next,
       Map<String, Data> values) {
 
     /** Returns the JSON up to the colon of {@code values}. An object and a brace must follow. */
     public static byte[] head(
-        TableRow row, String etag, @Nullable String base, @Nullable List<String> deleted) {
+        TableRow row,
+        String etag,
+        @Nullable String base,
+        @Nullable List<String> deleted,
+        @Nullable String next) {
       byte[] empty =
           ApiJson.bytes(
               new Content(
@@ -101,6 +108,7 @@ public final class ValueJson {
                   etag,
                   base,
                   deleted,
+                  next,
                   Map.of()));
       return Arrays.copyOf(empty, empty.length - "{}}".length());
     }
@@ -140,10 +148,20 @@ public final class ValueJson {
    *
    * @param patterns the topics whose tables this node keeps
    * @param next the value of {@code after} for the following page, if there is one
+   * @param unreceived the patterns in which this node, as a leaf, has no right to receive
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record TableList(
-      String schema, List<String> patterns, List<TableRow> tables, @Nullable String next) {
+      String schema,
+      List<String> patterns,
+      List<TableRow> tables,
+      @Nullable String next,
+      List<String> unreceived) {
+
+    public TableList {
+      // A node of 0.5.0 leaves them out.
+      unreceived = Objects.requireNonNullElse(unreceived, List.of());
+    }
 
     public static TableList of(ValueTables tables, String after, List<TopicFilter> readable) {
       ValueTables.Page page = tables.list(after, readable);
@@ -151,7 +169,8 @@ public final class ValueJson {
           "value-tables/v1",
           tables.patterns(readable),
           page.tables().stream().map(table -> TableRow.of(table, tables)).toList(),
-          page.next().orElse(null));
+          page.next().orElse(null),
+          tables.unreceived(tables.patterns(readable)));
     }
   }
 }

@@ -37,13 +37,16 @@ public final class WaitJson {
    * The waits, the longest without progress first.
    *
    * @param truncated whether there are more than these
+   * @param through limits a release to what has arrived by now
    */
-  public record WaitList(String schema, List<WaitRow> waits, boolean truncated) {
-    public static WaitList of(List<WaitingStrand> strands, int limit) {
+  public record WaitList(
+      String schema, List<WaitRow> waits, boolean truncated, @Nullable Long through) {
+    public static WaitList of(List<WaitingStrand> strands, int limit, long through) {
       return new WaitList(
           "topic-waits/v1",
           strands.stream().limit(limit).map(WaitRow::of).toList(),
-          strands.size() > limit);
+          strands.size() > limit,
+          through);
     }
   }
 
@@ -52,9 +55,10 @@ public final class WaitJson {
    *
    * @param topics names or prefixes, separated by commas
    * @param origin a member's name or ID; by default all origins
+   * @param through from the list of waits; by default also what has arrived since
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  public record WaitSelection(String topics, @Nullable String origin) {}
+  public record WaitSelection(String topics, @Nullable String origin, @Nullable Long through) {}
 
   /** The number of messages that no longer wait. */
   public record ReleasedMessages(String schema, long messages) {

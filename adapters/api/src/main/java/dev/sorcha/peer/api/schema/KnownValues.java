@@ -7,10 +7,12 @@ import dev.sorcha.peer.base.facts.StoreUsage;
 import dev.sorcha.peer.core.boundary.AddressView;
 import dev.sorcha.peer.core.boundary.HopState;
 import dev.sorcha.peer.core.boundary.NodeStatus;
+import dev.sorcha.peer.core.health.ArchiveAgreement;
 import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.MemberHealth;
 import dev.sorcha.peer.core.health.NetworkOverview;
 import dev.sorcha.peer.core.health.Severity;
+import dev.sorcha.peer.core.health.SiteVersions;
 import dev.sorcha.peer.core.model.NetworkState;
 import dev.sorcha.peer.topics.order.KeyStatus;
 import dev.sorcha.peer.topics.order.Origin;
@@ -29,8 +31,8 @@ public final class KnownValues {
   public static final String KEYWORD = "x-extensible-enum";
 
   private static final List<String> PEER_STATE =
-      with(words(PeerState.values()), "silent", "gone", "left");
-  private static final List<String> PEER_STATUS = with(PEER_STATE, "slow");
+      with(words(PeerState.values()), "silent", "gone", "left", "revoked");
+  private static final List<String> PEER_STATUS = with(PEER_STATE, "slow", "refused");
 
   private static final Map<String, List<String>> BY_MEMBER =
       Map.ofEntries(
@@ -42,10 +44,12 @@ public final class KnownValues {
           Map.entry("LoggedEvent.severity", words(Severity.values())),
           Map.entry("Network.trust", words(SecuritySettings.Trust.values())),
           Map.entry("NetworkRow.status", with(PEER_STATUS, "removed")),
+          Map.entry("NetworkStatusArchives.state", words(ArchiveAgreement.State.values())),
           Map.entry("NetworkStatusLink.state", words(NetworkOverview.LinkState.values())),
           Map.entry("NetworkStatusMember.severity", with(words(Severity.values()), "ok")),
           Map.entry("NetworkStatusMember.state", words(MemberHealth.State.values())),
           Map.entry("NetworkStatusProblem.severity", words(Severity.values())),
+          Map.entry("NetworkStatusSites.state", words(SiteVersions.State.values())),
           Map.entry("NodeBackfill.phase", words(NodeStatus.HistoryPhase.values())),
           Map.entry("NodeStatus.state", words(NetworkState.values())),
           Map.entry("NodeStatus.verdict", words(HealthVerdict.Word.values())),

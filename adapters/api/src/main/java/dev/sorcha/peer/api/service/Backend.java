@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The core and the store of a node, with their failures translated into the errors of the API. */
@@ -40,6 +42,12 @@ public final class Backend {
   /** Sends a request to the core. The future fails if the node is overloaded or has stopped. */
   public <A> CompletableFuture<A> ask(Function<ReplyTo<A>, Input> request) {
     return mailbox.ask(request);
+  }
+
+  /** Does the same, and passes an early response on. The listener must return quickly. */
+  public <E, A> CompletableFuture<A> ask(
+      BiFunction<ReplyTo<E>, ReplyTo<A>, Input> request, Consumer<E> onEarly) {
+    return mailbox.ask(request, onEarly);
   }
 
   /** Asks even a busy core. The caller must limit its open questions. */

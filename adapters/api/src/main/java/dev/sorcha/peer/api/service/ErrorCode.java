@@ -59,6 +59,8 @@ public enum ErrorCode {
   SKETCH_TOO_SMALL(409),
   /** The topic is not among those whose tables of values this node keeps. */
   VALUES_OFF(409),
+  /** The node does not validate. */
+  VALIDATION_OFF(409),
   /** Only the owner of a complete table may change single keys. */
   NOT_OWNER(409),
   /** A newer stream uses the subscriber's name. */
@@ -80,6 +82,8 @@ public enum ErrorCode {
   WRONG_CONTENT_ENCODING(415),
   /** An earlier request had this idempotency key and other messages. */
   KEY_REUSED(422),
+  /** The node's validator has rejected the transaction. The detail is its reason. */
+  INVALID(422),
   /** The request names a host that is not this listener (threat L1). */
   WRONG_HOST(421),
   /** A limit of the outbox is reached; the transaction was not accepted. */
@@ -102,6 +106,8 @@ public enum ErrorCode {
    * An operator has moved the subscriber. Its reader drops what it has not handled, and reconnects.
    */
   SUBSCRIBER_MOVED(503, 1),
+  /** The node's validator is not working; the transaction was not accepted. */
+  VALIDATOR_ABSENT(503, 5),
   /** The node is shutting down. */
   SHUTTING_DOWN(503, 5),
   /** The node is overloaded or did not answer in time. */
@@ -129,6 +135,8 @@ public enum ErrorCode {
       case READ_ONLY -> READ_ONLY;
       case DISK_LOW -> DISK_LOW;
       case STORAGE_ERROR -> STORAGE_ERROR;
+      case INVALID -> INVALID;
+      case VALIDATOR_ABSENT -> VALIDATOR_ABSENT;
       case SHUTTING_DOWN -> SHUTTING_DOWN;
     };
   }

@@ -25,7 +25,8 @@ final class SessionsTest {
     pass(Duration.ofDays(-365));
 
     assertThat(sessions.redeem(code)).isEmpty();
-    assertThat(sessions.grant(session.cookie(), session.key())).isEmpty();
+    assertThat(sessions.access(session.cookie(), session.key()).map(Sessions.Access::grant))
+        .isEmpty();
   }
 
   @Test
@@ -65,11 +66,11 @@ final class SessionsTest {
     Sessions.Session one = sessions.open(GRANT);
     Sessions.Session other = sessions.open(GRANT);
 
-    assertThat(sessions.grant(one.cookie(), one.key())).isPresent();
-    assertThat(sessions.grant(one.cookie(), "")).isEmpty();
-    assertThat(sessions.grant("", one.key())).isEmpty();
-    assertThat(sessions.grant(one.cookie(), other.key())).isEmpty();
-    assertThat(sessions.grant(one.key(), one.cookie())).isEmpty();
+    assertThat(sessions.access(one.cookie(), one.key()).map(Sessions.Access::grant)).isPresent();
+    assertThat(sessions.access(one.cookie(), "").map(Sessions.Access::grant)).isEmpty();
+    assertThat(sessions.access("", one.key()).map(Sessions.Access::grant)).isEmpty();
+    assertThat(sessions.access(one.cookie(), other.key()).map(Sessions.Access::grant)).isEmpty();
+    assertThat(sessions.access(one.key(), one.cookie()).map(Sessions.Access::grant)).isEmpty();
   }
 
   @Test
@@ -77,11 +78,14 @@ final class SessionsTest {
     Sessions.Session session = sessions.open(GRANT);
 
     pass(Sessions.IDLE_TIMEOUT.minusMillis(1));
-    assertThat(sessions.grant(session.cookie(), session.key())).isPresent();
+    assertThat(sessions.access(session.cookie(), session.key()).map(Sessions.Access::grant))
+        .isPresent();
     pass(Sessions.IDLE_TIMEOUT.minusMillis(1));
-    assertThat(sessions.grant(session.cookie(), session.key())).isPresent();
+    assertThat(sessions.access(session.cookie(), session.key()).map(Sessions.Access::grant))
+        .isPresent();
     pass(Sessions.IDLE_TIMEOUT);
-    assertThat(sessions.grant(session.cookie(), session.key())).isEmpty();
+    assertThat(sessions.access(session.cookie(), session.key()).map(Sessions.Access::grant))
+        .isEmpty();
   }
 
   @Test
@@ -91,8 +95,9 @@ final class SessionsTest {
 
     sessions.end(one.cookie());
 
-    assertThat(sessions.grant(one.cookie(), one.key())).isEmpty();
-    assertThat(sessions.grant(other.cookie(), other.key())).isPresent();
+    assertThat(sessions.access(one.cookie(), one.key()).map(Sessions.Access::grant)).isEmpty();
+    assertThat(sessions.access(other.cookie(), other.key()).map(Sessions.Access::grant))
+        .isPresent();
   }
 
   @Test
@@ -101,12 +106,17 @@ final class SessionsTest {
     for (int i = 0; i < Sessions.MAX_SESSIONS; i++) {
       open.add(sessions.open(GRANT));
     }
-    sessions.grant(open.getFirst().cookie(), open.getFirst().key());
+    sessions.access(open.getFirst().cookie(), open.getFirst().key());
 
     sessions.open(GRANT);
 
-    assertThat(sessions.grant(open.getFirst().cookie(), open.getFirst().key())).isPresent();
-    assertThat(sessions.grant(open.get(1).cookie(), open.get(1).key())).isEmpty();
+    assertThat(
+            sessions
+                .access(open.getFirst().cookie(), open.getFirst().key())
+                .map(Sessions.Access::grant))
+        .isPresent();
+    assertThat(sessions.access(open.get(1).cookie(), open.get(1).key()).map(Sessions.Access::grant))
+        .isEmpty();
   }
 
   @Test
@@ -122,9 +132,9 @@ final class SessionsTest {
       sessions.newCode(GRANT);
     }
 
-    assertThat(sessions.grant(kept.cookie(), kept.key())).isPresent();
+    assertThat(sessions.access(kept.cookie(), kept.key()).map(Sessions.Access::grant)).isPresent();
     assertThat(sessions.redeem(keptCode)).isPresent();
-    assertThat(sessions.grant(own.cookie(), own.key())).isEmpty();
+    assertThat(sessions.access(own.cookie(), own.key()).map(Sessions.Access::grant)).isEmpty();
     assertThat(sessions.redeem(ownCode)).isEmpty();
   }
 
@@ -137,8 +147,10 @@ final class SessionsTest {
       sessions.open(Grant.of("reader-" + i, "read", "r".repeat(43)));
     }
 
-    assertThat(sessions.grant(operator.cookie(), operator.key())).isPresent();
-    assertThat(sessions.grant(reader.cookie(), reader.key())).isEmpty();
+    assertThat(sessions.access(operator.cookie(), operator.key()).map(Sessions.Access::grant))
+        .isPresent();
+    assertThat(sessions.access(reader.cookie(), reader.key()).map(Sessions.Access::grant))
+        .isEmpty();
   }
 
   @Test
@@ -163,7 +175,9 @@ final class SessionsTest {
     sessions.endUnless(other::equals);
 
     assertThat(sessions.redeem(code)).isEmpty();
-    assertThat(sessions.grant(session.cookie(), session.key())).isEmpty();
-    assertThat(sessions.grant(kept.cookie(), kept.key())).contains(other);
+    assertThat(sessions.access(session.cookie(), session.key()).map(Sessions.Access::grant))
+        .isEmpty();
+    assertThat(sessions.access(kept.cookie(), kept.key()).map(Sessions.Access::grant))
+        .contains(other);
   }
 }

@@ -69,6 +69,20 @@ final class TokensTest {
   }
 
   @Test
+  void newTokenWorksAtOnce() throws IOException {
+    Tokens tokens = load();
+    assertThat(tokens.authenticate("Bearer " + SECRET)).isEmpty();
+
+    TokenFile.add(file(), new Grant("billing", Set.of(Right.READ), SECRET));
+    assertThat(tokens.authenticate("Bearer " + SECRET)).isPresent();
+
+    TokenFile.remove(file(), "billing");
+    TokenFile.add(file(), new Grant("billing", Set.of(Right.READ), "t".repeat(43)));
+    assertThat(tokens.authenticate("Bearer " + "t".repeat(43))).isPresent();
+    assertThat(tokens.authenticate("Bearer " + SECRET)).isEmpty();
+  }
+
+  @Test
   void changedFileReplacesItsTokens() throws IOException {
     Tokens tokens = load();
     assertThat(tokens.refresh()).isFalse();
@@ -174,7 +188,7 @@ final class TokensTest {
           billing read                    | line 1: 2 words (expected: NAME RIGHTS TOKEN)
           Billing read TOKEN              | line 1: name (expected:
           api.token read TOKEN            | not api.token
-          billing write TOKEN             | line 1: rights (expected: one or more of read,submit,operate,publish:TOPIC,read:TOPIC,subscriber:NAME)
+          billing write TOKEN             | line 1: rights (expected: one or more of read,submit,validate,operate,publish:TOPIC,read:TOPIC,subscriber:NAME)
           billing read, TOKEN             | line 1: rights (expected:
           billing read secret             | line 1: token of billing (expected: 32 to 512
           a read TOKEN\\nb read TOKEN     | line 2: the name or token of a again

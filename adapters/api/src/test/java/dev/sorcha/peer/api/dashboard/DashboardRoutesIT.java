@@ -14,6 +14,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -49,6 +50,7 @@ final class DashboardRoutesIT {
         "subscribers",
         "storage",
         "targets",
+        "values",
         "app.js"
       })
   void servesPagesAndFilesWithoutASession(String path) throws Exception {
@@ -175,6 +177,47 @@ final class DashboardRoutesIT {
     assertThat(out.statusCode()).isEqualTo(204);
     assertThat(out.headers().firstValue("Set-Cookie").orElse("")).contains("Max-Age=0");
     assertThat(status(browser.cookie(), browser.key())).isEqualTo(401);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/api/v1/live", "/api/v1/events/stream"})
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void signingOutEndsTheStreamsOfThatSessionOnly(String path) throws Exception {
+    Browser browser = signIn(code(api.signInLink()));
+    Browser other = signIn(code(api.signInLink()));
+    try (RawHttp ended = stream(browser, path);
+        RawHttp kept = stream(other, "/api/v1/events/stream")) {
+      send(of(browser, "/api/v1/session").DELETE());
+
+      // This returns only at the end of the stream.
+      var _ = ended.rest();
+      node.monitor.addEvent("peer-up", "connected", "info", Map.of());
+      assertThat(event(kept, "event").path("code").asString()).isEqualTo("peer-up");
+    }
+  }
+
+  /** Opens a stream whose connection closes at its end. */
+  private RawHttp stream(Browser browser, String path) throws Exception {
+    RawHttp stream = new RawHttp(api.port());
+    stream.send(
+        "GET %s HTTP/1.1\r\n%s\r\nConnection: close\r\nCookie: %s\r\n%s: %s\r\n\r\n"
+            .formatted(path, host(), browser.cookie(), ApiAuthorizer.KEY_HEADER, browser.key()));
+    assertThat(stream.line()).startsWith("HTTP/1.1 200 ");
+    return stream;
+  }
+
+  @Test
+  void signingInAgainEndsTheSessionWhoseCookieIsReplaced() throws Exception {
+    Browser browser = signIn(code(api.signInLink()));
+    Browser other = signIn(code(api.signInLink()));
+
+    for (Browser shown : List.of(browser, new Browser(other.cookie(), "guessed"))) {
+      String body = "{\"code\":\"" + code(api.signInLink()) + "\"}";
+      assertThat(send(of(shown, "/api/v1/session").POST(text(body))).statusCode()).isEqualTo(200);
+    }
+
+    assertThat(status(browser.cookie(), browser.key())).isEqualTo(401);
+    assertThat(status(other.cookie(), other.key())).isEqualTo(200);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.api.ApiSamples;
 import dev.sorcha.peer.api.dashboard.NodeSampler.PollCounts;
 import dev.sorcha.peer.api.dashboard.SuccessCriteria.Times;
-import dev.sorcha.peer.api.model.ScoreboardJson;
+import dev.sorcha.peer.api.model.dashboard.ScoreboardJson;
 import dev.sorcha.peer.base.facts.Measured;
 import dev.sorcha.peer.base.facts.SubmissionStats;
 import dev.sorcha.peer.core.boundary.NodeStatus;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the verdicts on the success criteria. */
 final class SuccessCriteriaTest {
   private static final SubmissionStats NO_SUBMISSIONS =
-      new SubmissionStats(0, 0, 0, Optional.empty(), 0, 0, 0);
+      new SubmissionStats(0, 0, 0, 0, Optional.empty(), 0, 0, 0);
 
   private static final NodeStatus STATUS =
       ApiSamples.status(List.of(ApiSamples.linked()), List.of());

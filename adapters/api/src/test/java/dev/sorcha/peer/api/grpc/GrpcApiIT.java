@@ -221,6 +221,7 @@ final class GrpcApiIT {
     assertThat(status.getHash()).isEqualTo(id.hex());
     assertThat(status.getHeld()).isTrue();
     assertThat(status.getInOutbox()).isTrue();
+    assertThat(status.getWhere().getHere()).isEqualTo("has");
     assertThat(status.getCustody()).isEqualTo(1);
     assertThat(status.getAttempts()).isEqualTo(3);
   }

@@ -7,6 +7,7 @@ import dev.sorcha.peer.api.grpc.CallRights;
 import dev.sorcha.peer.api.grpc.GrpcErrors;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.support.Checkout;
+import dev.sorcha.peer.support.GeneratedPart;
 import dev.sorcha.peer.wire.node.v1.NodeServiceGrpc;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -14,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,29 +35,39 @@ final class ApiPageTest {
   private static final Pattern OPTION = Pattern.compile("-X (\\w+)");
   private static final Pattern CALL = Pattern.compile("[`/]([A-Z][a-z]\\w+)[`\\s]");
 
+  /** {@code -Dupdate} writes the table. {@link RightsIT} shows that routes need these rights. */
   @Test
-  void tableHasEveryRoute() throws IOException {
-    List<Route> listed = new ArrayList<>();
-    for (List<String> row : rows("All routes")) {
-      for (String method : codes(row.get(0))) {
-        codes(row.get(1)).forEach(path -> listed.add(new Route(method, path)));
-      }
-    }
-
-    assertThat(listed)
-        .as("the table 'All routes' in docs/reference/api.md must list the routes of Operations")
-        .containsExactlyInAnyOrderElementsOf(Route.all());
+  void tableHasEveryRouteWithItsRight() throws IOException {
+    GeneratedPart.check(Checkout.file("docs/reference/api.md"), ApiPageTest.class, routes());
   }
 
-  /** {@link RightsIT} shows that the routes need these rights. */
-  @Test
-  void tableHasTheRightOfEveryRoute() throws IOException {
-    for (List<String> row : rows("All routes")) {
-      for (String path : codes(row.get(1))) {
-        Right right = new Route(codes(row.get(0)).getFirst(), path).right().orElse(null);
-        assertThat(row.get(2)).as(path).startsWith(right == null ? "none" : right.word());
-      }
+  /** Returns a table in which the routes of a subject share a row if they need the same. */
+  private static String routes() {
+    record Row(String subject, String method, String right) {}
+    Map<Row, List<String>> rows = new LinkedHashMap<>();
+    for (Route route : Route.all()) {
+      String subject = route.right().isPresent() ? route.path().split("/", -1)[3] : "";
+      Row row = new Row(subject, route.method(), route.right().map(Right::word).orElse("none"));
+      rows.computeIfAbsent(row, _ -> new ArrayList<>()).add("`" + route.path() + "`");
     }
+    StringBuilder table = new StringBuilder("| method | path | right |\n|---|---|---|\n");
+    rows.forEach((row, paths) ->
+        table.append(
+            "| `"
+                + row.method()
+                + "` | "
+                + String.join(", ", paths)
+                + " | "
+                + row.right()
+                + " |\n"));
+    return table.toString();
+  }
+
+  @Test
+  void everyNoteBelongsToAnOperation() {
+    assertThat(OpenApi.notes().stringPropertyNames())
+        .isNotEmpty()
+        .isSubsetOf(Operations.ALL.stream().map(Operation::id).toList());
   }
 
   @Test
@@ -64,7 +77,8 @@ final class ApiPageTest {
       find(CURL, Files.readString(file))
           .forEach(found -> examples.add(example(found.group(1), found.group(2))));
     }
-    find(REQUEST, page()).forEach(found -> examples.add(new Route(found.group(1), found.group(2))));
+    find(REQUEST, page() + Checkout.read("design/client-protocol.md"))
+        .forEach(found -> examples.add(new Route(found.group(1), found.group(2))));
     List<Route> routes = Route.all();
 
     assertThat(examples)

@@ -192,25 +192,6 @@ final class DeadlinesIT {
   }
 
   @Test
-  void compactStreamShortensOnlyMessagesWithTheSameDeadline() throws Exception {
-    post(
-        "/topics/a/batch",
-        "{'messages':[{'text':'','expiresAt':1000000000005},{'text':'','expiresAt':1000000000005},{'text':'','expiresAt':1000000000006},{'text':''}]}");
-    awaitPosition(4);
-
-    List<String> events = new ArrayList<>();
-    try (RawHttp stream = stream("raw=true&compact=true")) {
-      for (int i = 0; i < 4; i++) {
-        boolean isNext = stream.lineFrom("event: ").endsWith("next");
-        String data = stream.lineFrom("data: ").substring("data: ".length());
-        events.add(isNext ? "next" : expiryOf(JsonMapper.shared().readTree(data)));
-      }
-    }
-
-    assertThat(events).containsExactly("1000000000005 true", "next", "1000000000006 true", "- -");
-  }
-
-  @Test
   void rejectedMessageIsJudgedAgainWhenItIsListedOrRetried() throws Exception {
     post("/topics/a/expiring?expiresAt=" + FUTURE, "x");
     try (RawHttp stream = stream("subscriber=valve")) {
@@ -221,7 +202,8 @@ final class DeadlinesIT {
 
       assertThat(expiryOf(get("/subscribers/valve/rejections").at("/rejections/0/message")))
           .isEqualTo(FUTURE + " true");
-      post("/subscribers/valve/rejections/retry", "{'all':true}");
+      assertThat(post("/subscribers/valve/rejections/retry", "{'all':true}").toString())
+          .contains("1 message has expired");
       assertThat(stream.lineFrom("data: ")).contains("\"retry\":true", "\"expired\":true");
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.api.ApiSamples;
 import dev.sorcha.peer.api.ApiTestNode;
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.support.ApiClient;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -140,5 +142,43 @@ final class EventRoutesIT {
       }
     }
     return codes;
+  }
+
+  @Test
+  void searchCoversTheWholeLogAndIgnoresCase() throws Exception {
+    node.monitor.addEvent("peer-up", "connected", "info", Map.of("peer", "Needle"));
+    node.monitor.addEvent("dead-letter", "error", "warning", Map.of());
+    node.monitor.addEvent("storage-failed", "error", "critical", Map.of());
+    for (int i = 0; i < 1_500; i++) {
+      node.monitor.addEvent("peer-up", "connected", "info", Map.of("peer", "hay"));
+    }
+
+    assertThat(get("/api/v1/events?q=connected+to+needle"))
+        .contains("Needle")
+        .doesNotContain("hay");
+    assertThat(get("/api/v1/events?minSeverity=warning"))
+        .contains("dead-letter", "storage-failed")
+        .doesNotContain("peer-up");
+    assertThat(get("/api/v1/events?q=" + "x".repeat(257))).contains("BAD_PARAMETER");
+  }
+
+  @Test
+  void pingOfAGonePeerSaysWhyItGetsNoReply() throws Exception {
+    var gone = ApiSamples.away("02", Optional.empty(), 0).info();
+    node.miss(
+        new NodeStatus.Absent(
+            gone, NodeStatus.Presence.GONE, ApiSamples.STARTED, 0, Optional.empty()));
+    node.failPings(
+        new NodeStatus.Absent(
+            gone,
+            NodeStatus.Presence.GONE,
+            ApiSamples.STARTED,
+            1,
+            Optional.empty(),
+            ApiSamples.STARTED,
+            "connection refused"));
+
+    assertThat(post("/api/v1/peers/" + gone.id().hex() + "/ping"))
+        .contains("\"reply\":false", "connection refused");
   }
 }

@@ -186,7 +186,7 @@ final class HttpApiIT {
     node.deliver(bytes("one"));
     String hash = TxId.hash(bytes("one")).hex();
 
-    assertThat(text(get("/api/v1/transactions/" + hash + "/status")))
+    assertThat(text(get("/api/v1/transactions/" + hash + "/status?ask=false")))
         .isEqualTo(
             "{\"schema\":\"transaction-status/v1\",\"hash\":\""
                 + hash
@@ -202,7 +202,7 @@ final class HttpApiIT {
                 + "\"echoed\":null,\"sent\":0},{\"id\":\""
                 + ApiSamples.GONE.hex()
                 + "\",\"reachable\":false,\"announced\":null,\"fetched\":null,\"custody\":null,"
-                + "\"echoed\":2000,\"sent\":0}],\"transfer\":null,\"verdicts\":[]}");
+                + "\"echoed\":2000,\"sent\":0}],\"transfer\":null,\"verdicts\":[],\"where\":null}");
   }
 
   @Test
@@ -234,7 +234,7 @@ final class HttpApiIT {
                 + "\"reason\":\"announced to peers; waiting for acknowledgements\",\"refused\":2,"
                 + "\"lastArrived\":4000,\"timed\":12,\"p50Ms\":6.1,\"p95Ms\":24.3,"
                 + "\"acceptedContents\":{\"messages\":0,\"transactions\":5},"
-                + "\"waitingContents\":{\"messages\":0,\"transactions\":3}}");
+                + "\"waitingContents\":{\"messages\":0,\"transactions\":3},\"discarded\":0}");
     assertThat(status.get("outbox").asInt()).isEqualTo(3);
     assertThat(status.get("outboxCapacity").asInt()).isEqualTo(10_000);
     assertThat(status.get("deadLetters").asInt()).isEqualTo(2);

@@ -49,7 +49,8 @@ final class HttpDeliveriesTest {
     Worker worker = new Worker();
 
     List<Delivered> rows = List.of(first, lost);
-    HttpDeliveries.writeBatch(out, worker, rows, index -> DeliveryJson.Row.of(rows.get(index)));
+    HttpDeliveries.writeBatch(
+        out, worker, rows, index -> DeliveryJson.Row.of(rows.get(index)), _ -> Optional.empty());
 
     assertThat(out.toString(UTF_8)).contains("id: 1\n").doesNotContain("id: 2\n");
     assertThat(worker.written).containsExactly(first);

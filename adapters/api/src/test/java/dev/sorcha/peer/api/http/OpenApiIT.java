@@ -77,7 +77,7 @@ final class OpenApiIT {
           Map.entry("moveSubscriber", "{\"to\":\"oldest\"}"),
           Map.entry("discardRejections", "{\"all\":true}"));
 
-  /** They need a private network, which this node has not, or a binary file. */
+  /** They need a private network or validation, which this node has not, or a binary file. */
   private static final Set<String> REFUSED =
       Set.of(
           "changeKey",
@@ -89,6 +89,10 @@ final class OpenApiIT {
           "renewRoot",
           "bundle",
           "findMissing",
+          "validate",
+          "getUnjudged",
+          "listInvalid",
+          "retryInvalid",
           "import");
 
   @AutoClose private final ApiTestNode node = ApiTestNode.withValues("prices");

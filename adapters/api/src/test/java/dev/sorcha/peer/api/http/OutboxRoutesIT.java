@@ -167,4 +167,14 @@ final class OutboxRoutesIT {
     assertThat(client.get("/api/v1/queue?" + query).statusCode()).isEqualTo(400);
     assertThat(client.get("/api/v1/dead-letters?" + query).statusCode()).isEqualTo(400);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"retry", "discard"})
+  void confirmsNoChangeThatIsNotOnDisk(String change) throws Exception {
+    node.bury(letter(1, "idle"));
+    node.store.close();
+
+    assertThat(client.post("/api/v1/dead-letters/" + change, "{\"all\":true}").body())
+        .contains("BUSY", "lost at a restart");
+  }
 }

@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.api.ApiTestNode;
 import dev.sorcha.peer.api.RawHttp;
 import dev.sorcha.peer.api.service.BodyMemory;
-import dev.sorcha.peer.base.facts.ShareOwner;
-import dev.sorcha.peer.base.facts.SubscriberVerdict;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.Delivery;
 import dev.sorcha.peer.store.delivery.Rejection;
@@ -172,6 +170,21 @@ final class ReplayIT {
   }
 
   @Test
+  void skippedItemIsNamedUntilTheApplicationShowsProgress() throws Exception {
+    try (RawHttp hanging = stream(STREAM)) {
+      var _ = read(hanging, 1);
+
+      long skipped = post(BILLING + "/skip", "{}").required("sequence").asLong();
+      assertThat(billing().path("skipped").asLong()).isEqualTo(skipped);
+    }
+    try (RawHttp restarted = stream(STREAM)) {
+      assertThat(read(restarted, 1)).containsExactly("order 2");
+      post(BILLING + "/ack", "{'sequence':2}");
+      assertThat(billing().path("skipped").asLong()).isZero();
+    }
+  }
+
+  @Test
   void retryThatFailsAgainStaysRejectedAndOneThatSucceedsWithdrawsTheVerdict() throws Exception {
     String verdict = "{'hash':'" + hashOf("order 1") + "','accepted':false,'reason':'%s'}";
     try (RawHttp stream = stream(STREAM)) {
@@ -191,9 +204,7 @@ final class ReplayIT {
       post(BILLING + "/ack", "{'sequence':1}");
     }
     assertThat(get(BILLING + "/rejections").path("rejections")).isEmpty();
-    assertThat(node.services().verdicts().of(TxId.parse(hashOf("order 1"))))
-        .singleElement()
-        .matches(SubscriberVerdict::accepted);
+    assertThat(node.services().verdicts().of(TxId.parse(hashOf("order 1")))).isEmpty();
   }
 
   @Test
@@ -257,7 +268,7 @@ final class ReplayIT {
     node.pruneBefore(3);
 
     assertThat(post(BILLING + "/move", move).toString())
-        .contains("\"previous\":3", "\"pruned\":true");
+        .contains("\"previous\":3", "\"pruned\":true", "has pruned earlier items");
 
     try (RawHttp stream = stream(STREAM)) {
       assertThat(stream.lineFrom("data: "))
@@ -284,60 +295,11 @@ final class ReplayIT {
   }
 
   @Test
-  void verdictThatNamesNoCauseIsAFailureOnlyAfterAReportedOne() throws Exception {
-    stream(STREAM).close();
-    post(BILLING + "/failures", "{'sequence':2,'error':'no database'}");
-    String second = "{'hash':'" + hashOf("order 2") + "','accepted':false}";
-
-    post(BILLING + "/verdicts", "{'hash':'" + hashOf("order 1") + "','accepted':false}");
-    post(BILLING + "/verdicts?gaveUp=false", second);
-    assertThat(node.store.rejections().failures()).isEmpty();
-    assertThat(billing().path("rejected").asInt()).isEqualTo(2);
-
-    post(BILLING + "/verdicts", second);
-    assertThat(node.store.rejections().failures()).containsEntry("billing", 1);
-  }
-
-  /** Lets a subscriber's deliberate verdicts take half of the common room. */
-  private void fillWithVerdicts(String subscriber) {
-    node.store.subscribers().open(ShareOwner.EMBEDDED, subscriber, 0, 0, "").join();
-    var large =
-        new Delivery(
-            99, new TxId(1, 0, 0, 0), RejectionRows.MAX_BYTES / 2, Instant.EPOCH, Optional.empty());
-    var rejection = new Rejection(subscriber, large, new byte[0], Optional.empty(), "", 1, false);
-    node.store.rejections().add(rejection, List.of(), Rejection.Cause.DELIBERATE).join();
-  }
-
-  @Test
-  void verdictsThatNameNoCauseAreKeptBesideAValidatorThatHasFilledItsRoom() throws Exception {
-    fillWithVerdicts("validator");
-    node.store.subscribers().open(ShareOwner.EMBEDDED, "billing", 0, 0, "").join();
-
-    for (String order : List.of("order 1", "order 2")) {
-      post(BILLING + "/verdicts", "{'hash':'" + hashOf(order) + "','accepted':false}");
-    }
-
-    assertThat(billing().path("rejected").asInt()).isEqualTo(2);
-  }
-
-  @Test
-  void verdictWithoutRoomIsCountedUnlessItSaysThatItIsDeliberate() throws Exception {
-    fillWithVerdicts("billing");
-    String verdict = "{'hash':'" + hashOf("order 1") + "','accepted':false}";
-
-    post(BILLING + "/verdicts?gaveUp=false", verdict);
-    assertThat(node.store.rejections().unkept()).isZero();
-
-    post(BILLING + "/verdicts", verdict);
-    assertThat(node.store.rejections().unkept()).isEqualTo(1);
-  }
-
-  @Test
-  void verdictWithoutRoomIsSavedAndCounted() throws Exception {
+  void verdictWithoutRoomIsCounted() throws Exception {
     stream(STREAM).close();
     var large =
         new Delivery(
-            99, new TxId(1, 0, 0, 0), RejectionRows.MAX_BYTES / 2, Instant.EPOCH, Optional.empty());
+            99, new TxId(1, 0, 0, 0), RejectionRows.MAX_BYTES, Instant.EPOCH, Optional.empty());
     node.store
         .rejections()
         .add(
@@ -352,7 +314,12 @@ final class ReplayIT {
             "{'hash':'" + hashOf("order 1") + "','accepted':false}");
 
     assertThat(judged.path("rejected").asBoolean()).isTrue();
-    assertThat(node.store.rejections().unkept()).isEqualTo(1);
+    assertThat(billing().path("rejectedWithoutCopy").asInt()).isEqualTo(1);
+
+    post(BILLING + "/rejections/discard", "{'positions':[1],'withoutCopy':2}");
+    assertThat(billing().path("rejectedWithoutCopy").asInt()).as("another sum").isEqualTo(1);
+    post(BILLING + "/rejections/discard", "{'positions':[1],'withoutCopy':1}");
+    assertThat(billing().path("rejectedWithoutCopy").asInt()).isZero();
   }
 
   @Test
@@ -369,5 +336,66 @@ final class ReplayIT {
     post(BILLING + "/rejections/discard", "{'all':true}");
     assertThat(get("/transactions/" + hashOf(large)).path("code").asString())
         .isEqualTo("NOT_FOUND");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "&shared=true"})
+  void discardTakesARetryBackFromItsStream(String sharing) throws Exception {
+    stream(STREAM).close();
+    post(BILLING + "/skip", "");
+    post(BILLING + "/rejections/retry", "{'all':true}");
+    try (RawHttp stream = stream(STREAM + sharing)) {
+      assertThat(read(stream, 3)).containsExactly("order 1 again", "order 2", "order 3");
+
+      post(BILLING + "/rejections/discard", "{'positions':[1]}");
+
+      assertThat(billing().path("streaming").asBoolean()).isFalse();
+      assertThat(stream.lineFrom("event: ")).isEqualTo("event: moved");
+    }
+    try (RawHttp stream = stream(STREAM + sharing)) {
+      assertThat(read(stream, 2)).containsExactly("order 2", "order 3");
+    }
+  }
+
+  @Test
+  void retryHoldsASubscriberUpOnlyAfterTheItemsThatWereSentBeforeIt() throws Exception {
+    stream(STREAM).close();
+    post(BILLING + "/skip", "");
+    try (RawHttp stream = stream(STREAM)) {
+      read(stream, 2);
+      post(BILLING + "/rejections/retry", "{'all':true}");
+      assertThat(read(stream, 1)).containsExactly("order 1 again");
+      node.deliver("order 4".getBytes(UTF_8));
+
+      assertThat(billing().at("/next/sequence").asLong()).isEqualTo(2);
+      post(BILLING + "/ack", "{'sequence':3}");
+      assertThat(billing().at("/next/sequence").asLong()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void attemptsOfASharedSubscriberAreCountedForEachItem() throws Exception {
+    try (RawHttp worker = stream(STREAM + "&shared=true")) {
+      read(worker, 3);
+      for (int sequence : List.of(2, 3, 2, 3, 2, 3, 3)) {
+        post(BILLING + "/failures", "{'sequence':" + sequence + ",'error':'unknown article'}");
+      }
+
+      assertThat(billing().path("failure").toString()).contains("\"sequence\":2", "\"attempts\":3");
+      post(BILLING + "/ack", "{'sequences':[2]}");
+      assertThat(billing().path("failure").toString()).contains("\"sequence\":3", "\"attempts\":4");
+    }
+  }
+
+  @Test
+  void pageOfRejectionsNamesThePositionsOfAll() throws Exception {
+    stream(STREAM).close();
+    post(BILLING + "/rejections", "{'position':3}");
+    post(BILLING + "/rejections", "{'position':1}");
+
+    assertThat(get(BILLING + "/rejections?after=3&positions=true").path("positions"))
+        .map(JsonNode::asLong)
+        .containsExactly(1L, 3L);
+    assertThat(get(BILLING + "/rejections").has("positions")).isFalse();
   }
 }

@@ -156,16 +156,16 @@ final class SharesIT {
   }
 
   @Test
-  void verdictOverGrpcCanSayThatItsHandlerGaveUp() throws Exception {
+  void verdictOverGrpcRejectsAndWithdraws() throws Exception {
     node.store.subscribers().open(ShareOwner.EMBEDDED, "billing", 0, 0, "").join();
     var verdict =
         JudgeRequest.newBuilder().setSubscriber("billing").setHash(TxId.hash(ORDER).hex());
 
-    stub("producer").judge(verdict.build());
-    assertThat(node.store.rejections().failures()).isEmpty();
+    assertThat(stub("producer").judge(verdict.build()).getRejected()).isTrue();
+    assertThat(node.store.rejections().counts(false)).containsOnlyKeys("billing");
 
-    stub("producer").judge(verdict.setGaveUp(true).build());
-    assertThat(node.store.rejections().failures()).containsOnlyKeys("billing");
+    assertThat(stub("producer").judge(verdict.setAccepted(true).build()).getRejected()).isFalse();
+    assertThat(node.store.rejections().counts(false)).isEmpty();
   }
 
   @Test

@@ -279,6 +279,33 @@ final class TopicsIT {
   }
 
   @Test
+  void releaseLeavesTheWaitsThatBeganAfterTheList() throws Exception {
+    receive("stock.eu", 1, "first");
+    receive("stock.eu", 3, "listed");
+    await().until(() -> get("/topics/waiting").path("waits").size() == 1);
+    long through = get("/topics/waiting").path("through").asLong(0);
+    receive("stock.eu", 5, "later");
+    await().until(() -> get("/topics/waiting").at("/waits/0/messages").asInt() == 2);
+
+    JsonNode released = post("/topics/release", "{\"topics\":\"*\",\"through\":" + through + "}");
+
+    assertThat(released.has("messages")).isTrue();
+    awaitMessages("", 2);
+    assertThat(get("/topics/waiting").at("/waits/0/lacking/0/first").asInt()).isEqualTo(4);
+  }
+
+  @Test
+  void releaseIsConfirmedOnceItIsOnDisk() throws Exception {
+    receive("stock.eu", 1, "first");
+    receive("stock.eu", 3, "third");
+    await().until(() -> get("/topics/waiting").path("waits").size() == 1);
+
+    post("/topics/release", "{\"topics\":\"*\"}");
+
+    assertThat(node.topics.index().join().isSaved(2)).isTrue();
+  }
+
+  @Test
   void operatorReleasesOnlyTheChosenWait() throws Exception {
     EnvelopeSigner farm = new EnvelopeSigner(TestKeys.pair("farm"), new KnownSignatures());
     node.members.put(MILL.id(), new Origin(MILL.id(), "mill", Origin.Standing.MEMBER, true));
@@ -592,7 +619,7 @@ final class TopicsIT {
 
   @Test
   void badFormOfAStreamIsRefusedBeforeItsSubscriberIsCreated() throws Exception {
-    assertThat(send("/messages/stream?subscriber=oops&raw=true&compact=yes", null).statusCode())
+    assertThat(send("/messages/stream?subscriber=oops&raw=true&blocks=yes", null).statusCode())
         .isEqualTo(400);
     assertThat(get("/subscribers").toString()).doesNotContain("oops");
   }
@@ -1079,23 +1106,5 @@ final class TopicsIT {
       assertThat(stream.lineFrom("data: ")).doesNotContain("tea");
       assertThat(List.of(stream.line(), stream.line())).containsExactly("bytes: 5", "\"tea\"");
     }
-  }
-
-  @Test
-  void compactStreamShortensOnlyMessagesThatContinueARequest() throws Exception {
-    post(
-        "/topics/orders/batch",
-        """
-        {"messages": [{"text": "a"}, {"text": "b"}, {"text": "c", "headers": {"unit": "kg"}}]}\
-        """);
-    publish("orders", "d");
-    List<String> events = new ArrayList<>();
-    try (RawHttp stream = stream("/messages/stream?after=0&raw=true&compact=true")) {
-      for (int i = 0; i < 4; i++) {
-        events.add(stream.lineFrom("event: "));
-      }
-    }
-    assertThat(events)
-        .containsExactly("event: message", "event: next", "event: message", "event: message");
   }
 }

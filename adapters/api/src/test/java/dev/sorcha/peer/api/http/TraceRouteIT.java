@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.api.ApiSamples;
 import dev.sorcha.peer.api.ApiTestNode;
 import dev.sorcha.peer.base.facts.Trail;
+import dev.sorcha.peer.core.boundary.HopState;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.Report;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class TraceRouteIT {
@@ -40,6 +45,7 @@ final class TraceRouteIT {
   void showsArrivalAndHolders() throws Exception {
     byte[] body = {1, 2, 3};
     node.deliver(body);
+    node.core.answer(Input.TraceAsked.class, asked -> ApiSamples.traced(asked.id()));
     node.monitor.setTrail(
         new Trail(
             List.of(
@@ -77,12 +83,44 @@ final class TraceRouteIT {
     String hash = TxId.hash(new byte[] {9}).hex();
 
     assertThat(get(hash, "hops"))
-        .isEqualTo(
+        .startsWith(
             "{\"schema\":\"hops/v1\",\"hash\":\"%s\",\"hops\":[{\"peer\":\"%s\",\"state\":\"held\","
                     .formatted(hash, other)
-                + "\"at\":2000.0,\"withinMs\":0.35,\"from\":\"%s\"}],\"silent\":[\"%s\"]}"
+                + "\"at\":2000.0,\"withinMs\":0.35,\"from\":\"%s\"}],\"silent\":[\"%s\"],"
                     .formatted(ApiSamples.SELF.hex(), other));
     assertThat(get("nonsense", "hops")).contains("BAD_HASH");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FORGOTTEN, has, 2",
+    "PRUNED, pruned, 2",
+    "LACKS, lacks, 1",
+    "INVALID, invalid, 1",
+    "UNSHARED, unknown, 2"
+  })
+  void answerOfAPeerOverrulesItsAcknowledgement(HopState answer, String state, int reached)
+      throws Exception {
+    byte[] body = {1, 2, 3};
+    node.deliver(body);
+    node.core.answer(Input.StatusAsked.class, asked -> ApiSamples.offered(asked.id()));
+    List<Report.Hop> hops =
+        List.of(hop(ApiSamples.OTHER, answer), hop(ApiSamples.THIRD, HopState.FORGOTTEN));
+    node.core.answer(
+        Input.TraceAsked.class,
+        asked -> new Report.Traced(asked.id(), hops, List.of(), List.of(), true));
+    String row =
+        "{\"id\":\"%s\",\"leaf\":false,\"linked\":true,\"state\":\"%s\""
+            .formatted(ApiSamples.OTHER.hex(), state);
+
+    for (String route : List.of("status", "trace", "hops")) {
+      assertThat(get(TxId.hash(body).hex(), route)).contains(row);
+    }
+    assertThat(get(TxId.hash(body).hex(), "status")).contains("\"reached\":" + reached);
+  }
+
+  private static Report.Hop hop(PeerId peer, HopState state) {
+    return new Report.Hop(peer, state, Optional.empty(), Duration.ZERO, Optional.empty(), "");
   }
 
   @Test

@@ -11,6 +11,8 @@ import dev.sorcha.peer.api.auth.Grant;
 import dev.sorcha.peer.api.auth.TokenFile;
 import dev.sorcha.peer.api.service.BodyMemory;
 import dev.sorcha.peer.api.service.values.ValueTables;
+import dev.sorcha.peer.core.model.LeafRights;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.support.ApiClient;
 import dev.sorcha.peer.support.TestKeys;
 import dev.sorcha.peer.topics.envelope.Envelope;
@@ -28,6 +30,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -360,5 +363,39 @@ final class ValueRoutesIT {
     assertThat(first.path("tables")).hasSize(ValueTables.PAGE_TABLES);
     assertThat(last.findValuesAsString("topic")).containsExactly("stock.1500");
     assertThat(last.has("next")).isFalse();
+  }
+
+  @Test
+  void tableIsReadInPagesAndByTheStartOfItsKeys() throws Exception {
+    call("PUT", "/prices", "{'values':{'a':'1','tea':'2','tea.green':'3','teb':'4','ü':'5'}}");
+
+    assertThat(shown(get("/prices?limit=2"), "keys", "values", "next"))
+        .isEqualTo("5 {a:1,tea:2} tea.green");
+    assertThat(shown(get("/prices?limit=3&from=tea.green"), "values", "next"))
+        .isEqualTo("{tea.green:3,teb:4,ü:5} ");
+    assertThat(shown(get("/prices?prefix=tea"), "values", "next"))
+        .isEqualTo("{tea:2,tea.green:3} ");
+    assertThat(shown(get("/prices?prefix=tea&from=a&limit=1"), "values", "next"))
+        .isEqualTo("{tea:2} tea.green");
+    assertThat(problem(get("/prices?limit=1&key=a"))).startsWith("400 BAD_PARAMETER");
+
+    call("PUT", "/prices", tableOf(3, 200_000));
+    assertThat(get("/prices?limit=3").path("next").asString()).isEqualTo("2");
+  }
+
+  @Test
+  void leafWithoutTheRightToATableIsToldSo() throws Exception {
+    node.members.put(MILL.id(), new Origin(MILL.id(), "mill", Origin.Standing.MEMBER, true));
+    call("PUT", "/stock.eu", "{'values':{}}");
+    PeerId self = new PeerId(get("/stock.eu").at("/origin/id").asString());
+    node.members.put(
+        self,
+        new Origin(self, "shop", Origin.Standing.MEMBER, true)
+            .asLeaf(Optional.of(new LeafRights(List.of("stock.eu"), List.of()))));
+
+    assertThat(problem(get("/prices?origin=mill")))
+        .contains("TABLE_UNKNOWN", "sorcha-peer network rights shop --add-receive prices");
+    assertThat(problem(get("/stock.eu?origin=mill"))).contains("no table stock.eu of mill yet");
+    assertThat(shown(get(""), "unreceived")).isEqualTo("[prices]");
   }
 }

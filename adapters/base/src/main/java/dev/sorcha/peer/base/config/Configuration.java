@@ -262,6 +262,7 @@ public record Configuration(
           one(Keys.TRUST).map(word -> Trust.valueOf(word.toUpperCase(Locale.ROOT))),
           one(Keys.ALLOWED_PEERS),
           one(Keys.CERTIFICATE_PATH),
+          one(Keys.KEY_PATH),
           one(Keys.CERTIFICATE_PASSWORD).orElse(""),
           one(Keys.TRUSTED_CAS),
           one(Keys.REVOCATION_LIST),
@@ -326,7 +327,7 @@ public record Configuration(
           .withFanout(value(Keys.FANOUT_FACTOR))
           .withRounds(value(Keys.GOSSIP_ROUNDS))
           .withMaxTransactionBytes(value(Keys.MAX_TRANSACTION_SIZE))
-          .withObeysVerdicts(value(Keys.VERDICTS_STOP_SPREADING))
+          .withValidates(value(Keys.VALIDATE))
           .withLeafBytesPerSecond(value(Keys.LEAF_RATE))
           .withAnnouncedPerPeer(value(Keys.LIMIT_ANNOUNCED));
     }

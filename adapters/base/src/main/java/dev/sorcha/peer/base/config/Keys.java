@@ -254,12 +254,14 @@ final class Keys {
   static final Key<Boolean> SHARE_RECEIVE_TIMES =
       key(DISTRIBUTION, "ShareReceiveTimes", ValueType.flag(), DEFAULT.trace().shares());
 
+  static final Key<Boolean> VALIDATE =
+      key(DISTRIBUTION, "Validate", ValueType.flag(), DEFAULT.gossip().validates());
   static final Key<Boolean> VERDICTS_STOP_SPREADING =
       key(
           DISTRIBUTION,
           "VerdictsStopSpreading",
-          ValueType.flag(),
-          DEFAULT.gossip().obeysVerdicts());
+          ValueType.never("set TransactionDistribution.Validate instead, and run a validator"),
+          false);
 
   static final Key<Boolean> ARCHIVE =
       key(RETENTION, "Archive", ValueType.flag(), DEFAULT.retention().archive());
@@ -356,6 +358,7 @@ final class Keys {
       optional(SECURITY, "Trust", ValueType.oneOf("open", "list", "ca"));
   static final Key<Path> ALLOWED_PEERS = optional(SECURITY, "AllowedPeers", ValueType.path());
   static final Key<Path> CERTIFICATE_PATH = optional(SECURITY, "CertificatePath", ValueType.path());
+  static final Key<Path> KEY_PATH = optional(SECURITY, "KeyPath", ValueType.path());
   static final Key<String> CERTIFICATE_PASSWORD =
       optional(SECURITY, "CertificatePassword", ValueType.line(4_096));
   static final Key<Path> TRUSTED_CAS = optional(SECURITY, "TrustedCAs", ValueType.path());

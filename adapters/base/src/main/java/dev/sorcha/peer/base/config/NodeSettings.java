@@ -95,7 +95,7 @@ public record NodeSettings(
   /** Port of metrics and probes. */
   public static final int DEFAULT_TELEMETRY_PORT = 5003;
 
-  /** Port of the local API over gRPC, which has its own listener (docs/adr/0006). */
+  /** Port of the local API over gRPC, which has its own listener (design/adr/0006). */
   public static final int DEFAULT_API_GRPC_PORT = 5004;
 
   private static final Duration DEFAULT_NOTIFICATION_TIMEOUT = Duration.ofSeconds(10);

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * A property of a node that must not disappear by accident, because the node would then delete its
- * transactions or give them to strangers. The data folder remembers it.
+ * transactions, give them to strangers or accept forgeries. The data folder remembers it.
  */
 public enum Purpose {
   ARCHIVE(
@@ -30,7 +30,11 @@ public enum Purpose {
   TRUSTED_CAS(
       "a node that requires certificates, but Security.TrustedCAs is not in force: the node would"
           + " accept peers without one",
-      "set Security.TrustedCAs");
+      "set Security.TrustedCAs"),
+  VALIDATION(
+      "a validating node, but TransactionDistribution.Validate is not set: the node would store and"
+          + " forward invalid transactions",
+      "set TransactionDistribution.Validate to true");
 
   private final String danger;
   private final String remedy;
@@ -46,6 +50,9 @@ public enum Purpose {
     SecuritySettings security = settings.security();
     if (settings.retention().archive()) {
       purposes.add(ARCHIVE);
+    }
+    if (settings.gossip().validates()) {
+      purposes.add(VALIDATION);
     }
     Trust trust =
         security.trust().orElse(security.trustedCas().isPresent() ? Trust.CA : Trust.LIST);

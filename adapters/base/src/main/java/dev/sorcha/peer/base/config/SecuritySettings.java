@@ -9,8 +9,8 @@ import java.util.Optional;
  * @param network name of the network; empty for the unnamed one, or for that of the data folder
  * @param trust peers to accept; empty if the data folder and the other settings decide
  * @param allowedPeers file of peer IDs for {@link Trust#LIST}
- * @param certificate file with the node's own certificates, and its key unless that is in the data
- *     folder
+ * @param certificate file with the node's own certificates, and perhaps its key
+ * @param key file with that key; without it in either file, it is the one in the data folder
  * @param certificatePassword password of that file, or empty
  * @param trustedCas file with the certificates of trusted authorities
  * @param revocations file with revocation lists of these authorities
@@ -22,6 +22,7 @@ public record SecuritySettings(
     Optional<Trust> trust,
     Optional<Path> allowedPeers,
     Optional<Path> certificate,
+    Optional<Path> key,
     String certificatePassword,
     Optional<Path> trustedCas,
     Optional<Path> revocations,
@@ -43,6 +44,7 @@ public record SecuritySettings(
         trust,
         allowedPeers,
         certificate,
+        Optional.empty(),
         certificatePassword,
         trustedCas,
         revocations,
@@ -79,6 +81,7 @@ public record SecuritySettings(
         Optional.of(accepted),
         allowedPeers,
         certificate,
+        key,
         certificatePassword,
         trustedCas,
         revocations,
@@ -93,6 +96,7 @@ public record SecuritySettings(
         trust,
         allowedPeers,
         certificate,
+        key,
         certificatePassword,
         trustedCas,
         revocations,
@@ -107,6 +111,7 @@ public record SecuritySettings(
         trust,
         allowedPeers,
         certificate,
+        key,
         certificatePassword,
         trustedCas,
         revocations,

@@ -115,6 +115,12 @@ record ValueType<T>(
         "true: " + reason, new ValueForm.Flag(), text -> flag().read(text).filter(on -> on));
   }
 
+  /** A switch that must stay off. */
+  static ValueType<Boolean> never(String reason) {
+    return new ValueType<>(
+        "false: " + reason, new ValueForm.Flag(), text -> flag().read(text).filter(on -> !on));
+  }
+
   /** One of these words in any spelling: {@code read-only} is {@code ReadOnly}. */
   static ValueType<String> oneOf(String... words) {
     return new ValueType<>(

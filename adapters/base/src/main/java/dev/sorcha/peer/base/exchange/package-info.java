@@ -1,5 +1,5 @@
 /**
- * Files that carry transactions between nodes without a connection (docs/internals/protocol.md).
+ * Files that carry transactions between nodes without a connection (design/protocol.md).
  *
  * <pre>
  *   FileHead ─► records: RecordHead, bytes ... ─► end ─► statements    an export or a bundle

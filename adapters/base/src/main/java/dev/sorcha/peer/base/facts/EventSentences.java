@@ -95,7 +95,6 @@ public final class EventSentences {
       case "dead-letters-full" -> "There is no room for more than {kept:dead letter}";
       case "dead-letter-retried" -> "The dead letter {tx} is back in the outbox";
       case "dead-letter-discarded" -> "The dead letter {tx} was discarded";
-      case "transaction-rejected" -> "The subscriber {subscriber} rejected {tx}";
       case "subscriber-suspended" ->
           "The subscriber {subscriber} is suspended, because it may have missed transactions";
       case "storage-damaged" -> "Found damage in {transactions:stored transaction}";

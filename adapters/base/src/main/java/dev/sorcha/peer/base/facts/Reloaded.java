@@ -1,6 +1,7 @@
 package dev.sorcha.peer.base.facts;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Result of reading the configuration of a running node again.
@@ -25,6 +26,27 @@ public record Reloaded(List<Change> changed, List<Change> needRestart, List<Stri
    * @param origin origin of the configured value, as in {@link Setting}
    */
   public record Change(String key, String before, String after, String origin) {}
+
+  /** Names the defaults that are in force, which a closed network raises above the usual ones. */
+  public Reloaded withDefaultsOf(List<Setting> before, List<Setting> after) {
+    List<Change> inForce =
+        changed.stream()
+            .map(it ->
+                new Change(
+                    it.key,
+                    defaultIn(before, it.key).orElse(it.before),
+                    defaultIn(after, it.key).orElse(it.after),
+                    it.origin))
+            .toList();
+    return new Reloaded(inForce, needRestart, mistakes);
+  }
+
+  private static Optional<String> defaultIn(List<Setting> settings, String key) {
+    return settings.stream()
+        .filter(it -> it.key().equals(key) && it.origin().equals("default"))
+        .map(Setting::value)
+        .findAny();
+  }
 
   /** Nothing changed, for these reasons. */
   public static Reloaded refused(List<String> mistakes) {

@@ -62,6 +62,9 @@ public final class WatchedFile<T> {
   private List<Version> versions;
   private volatile String problem = "";
 
+  /** The attributes of the files at the last {@link #refreshIfTouched}. */
+  private List<Map<String, Object>> touched = List.of();
+
   /**
    * Reads a file about trust.
    *
@@ -105,12 +108,14 @@ public final class WatchedFile<T> {
     return found;
   }
 
-  private static Version version(Path path) throws IOException {
+  private static Map<String, Object> attributes(Path path) throws IOException {
     boolean unix = path.getFileSystem().supportedFileAttributeViews().contains("unix");
-    Map<String, Object> attributes =
-        Files.readAttributes(
-            path,
-            unix ? "unix:lastModifiedTime,size,fileKey,ctime" : "lastModifiedTime,size,fileKey");
+    return Files.readAttributes(
+        path, unix ? "unix:lastModifiedTime,size,fileKey,ctime" : "lastModifiedTime,size,fileKey");
+  }
+
+  private static Version version(Path path) throws IOException {
+    Map<String, Object> attributes = attributes(path);
     if (!Files.isRegularFile(path)
         || !Files.isReadable(path)
         || Files.size(path) > MAX_HASHED_BYTES) {
@@ -158,6 +163,22 @@ public final class WatchedFile<T> {
         LOG.warn("{}-{} file=\"{}\" reason=\"{}\"", subject, event, paths.getFirst(), now);
       }
       return changed;
+    }
+  }
+
+  /** Refreshes only if a file's attributes have changed, which is cheap enough for any request. */
+  public synchronized void refreshIfTouched() {
+    List<Map<String, Object>> now = new ArrayList<>();
+    for (Path path : paths) {
+      try {
+        now.add(attributes(path));
+      } catch (IOException missing) {
+        now.add(Map.of());
+      }
+    }
+    if (!now.equals(touched)) {
+      touched = now;
+      var _ = refresh();
     }
   }
 

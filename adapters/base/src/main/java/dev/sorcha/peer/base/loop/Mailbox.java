@@ -11,6 +11,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +128,20 @@ public final class Mailbox implements CoreInbox {
    */
   public <A> CompletableFuture<A> ask(Function<ReplyTo<A>, Input> question) {
     return ask(question, MAX_WAITING);
+  }
+
+  /**
+   * Asks a question that may get an early answer before its last one.
+   *
+   * @param onEarly called on the loop's thread; hands over and returns
+   */
+  public <E, A> CompletableFuture<A> ask(
+      BiFunction<ReplyTo<E>, ReplyTo<A>, Input> question, Consumer<E> onEarly) {
+    Replies.Waiting<E> early = replies.open();
+    var _ = early.answer().thenAccept(onEarly);
+    CompletableFuture<A> last = ask(replyTo -> question.apply(early.replyTo(), replyTo));
+    var _ = last.whenComplete((_, _) -> replies.forget(early.replyTo()));
+    return last;
   }
 
   /** Asks even a busy core, for a part of the node that has one question open at a time. */

@@ -36,6 +36,11 @@ final class Replies {
         .ifPresent(caller -> caller.complete(answer));
   }
 
+  /** Removes a caller that needs no answer any more. */
+  void forget(ReplyTo<?> replyTo) {
+    waiting.remove(replyTo.value());
+  }
+
   /** Fails a caller whose question never reached the core. */
   void fail(ReplyTo<?> replyTo, RuntimeException reason) {
     Optional.ofNullable(waiting.remove(replyTo.value()))

@@ -48,7 +48,7 @@ final class ConfigurationPageTest {
   @Test
   void pageNamesTheKeysThatAReloadChanges() throws IOException {
     String page = Files.readString(DOCS.resolve("reference/configuration.md"));
-    String list = page.substring(page.indexOf("<!-- live keys -->"), page.indexOf("<!-- end -->"));
+    String list = page.split("<!-- live keys -->", -1)[1].split("<!-- end -->", -1)[0];
 
     assertThat(
             Pattern.compile("`([A-Za-z]+\\.[A-Za-z]+)`")

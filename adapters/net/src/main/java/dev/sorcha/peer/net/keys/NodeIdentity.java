@@ -1,5 +1,6 @@
 package dev.sorcha.peer.net.keys;
 
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.base.files.PrivateFile;
 import dev.sorcha.peer.client.internal.CertificateFile;
 import dev.sorcha.peer.core.model.PeerId;
@@ -60,38 +61,68 @@ public record NodeIdentity(
     return new NodeIdentity(key, other, fresh, reissued);
   }
 
+  /** Writes a file of the data folder, or pretends to. */
+  private interface Writer {
+    void write(Path file, String text) throws IOException;
+  }
+
   /**
-   * Reads the key and certificates that a company's own authority issued.
+   * Reads the configured key and certificates, in any format of {@link KeyReader}. Without any, it
+   * reads those of the data folder, or makes them.
    *
-   * @param file in any format of {@link KeyReader}
-   * @param password of the file; empty for none
-   * @param dataDir has the key if the file contains only certificates
    * @throws IOException if they cannot be read; the message names the file and the remedy
    */
-  public static NodeIdentity load(Path file, char[] password, Path dataDir) throws IOException {
-    KeyReader.Content content =
-        KeyReader.read(file, new KeyReader.Password(password, "Security.CertificatePassword"));
+  public static NodeIdentity loadOrCreate(Path dataDir, SecuritySettings settings)
+      throws IOException {
+    return of(dataDir, settings, PrivateFile::write);
+  }
+
+  /** Does the same without writing, so a key that it has to make is thrown away. */
+  public static NodeIdentity read(Path dataDir, SecuritySettings settings) throws IOException {
+    return of(dataDir, settings, (_, _) -> {});
+  }
+
+  private static NodeIdentity of(Path dataDir, SecuritySettings settings, Writer writer)
+      throws IOException {
+    if (settings.certificate().isEmpty()) {
+      if (settings.key().isPresent()) {
+        throw new IOException(
+            "Security.KeyPath is set without Security.CertificatePath (set both)");
+      }
+      return loadOrCreate(dataDir, Instant.now(), writer);
+    }
+    Path file = settings.certificate().get();
+    var password =
+        new KeyReader.Password(settings.certificatePassword(), "Security.CertificatePassword");
+    KeyReader.Content content = KeyReader.read(file, password);
     if (content.certificates().isEmpty()) {
       throw new IOException(
           file + ": no certificate (put the key's certificate and those of its issuers into it)");
     }
+    Path keyFile = settings.key().orElse(file);
+    List<PrivateKey> given =
+        settings.key().isPresent() ? KeyReader.read(keyFile, password).keys() : content.keys();
+    if (given.isEmpty() && settings.key().isPresent()) {
+      throw new IOException(keyFile + ": no private key (correct Security.KeyPath)");
+    }
     List<PrivateKey> keys =
-        content.keys().isEmpty() ? List.of(loadOrCreate(dataDir).key()) : content.keys();
+        given.isEmpty() ? List.of(loadOrCreate(dataDir, Instant.now(), writer).key()) : given;
     for (PrivateKey key : keys) {
-      List<X509Certificate> chain = KeyFiles.chainOf(publicOf(key, file), content.certificates());
+      List<X509Certificate> chain =
+          KeyFiles.chainOf(publicOf(key, keyFile), content.certificates());
       if (!chain.isEmpty()) {
         requireStrong(chain.getFirst().getPublicKey(), file);
         return new NodeIdentity(key, chain, false, "");
       }
     }
     throw new IOException(
-        content.keys().isEmpty()
+        given.isEmpty()
             ? file
                 + ": no certificate for the key in "
                 + dataDir.resolve("node.key")
-                + " ('sorcha-peer cert request' makes a request for it; or add the certificate's"
-                + " key to the file)"
-            : file + ": key and certificates do not belong together (export them again)");
+                + " ('sorcha-peer cert request' makes a request for it; or name the certificate's"
+                + " key in Security.KeyPath)"
+            : keyFile + ": key and certificates do not belong together (export them again)");
   }
 
   private static PublicKey publicOf(PrivateKey key, Path file) throws IOException {
@@ -125,10 +156,15 @@ public record NodeIdentity(
   }
 
   static NodeIdentity loadOrCreate(Path dataDir, Instant now) throws IOException {
+    return loadOrCreate(dataDir, now, PrivateFile::write);
+  }
+
+  private static NodeIdentity loadOrCreate(Path dataDir, Instant now, Writer writer)
+      throws IOException {
     Path keyFile = dataDir.resolve("node.key");
     Path certificateFile = dataDir.resolve("node.crt");
     if (Files.exists(keyFile)) {
-      return load(keyFile, certificateFile, now);
+      return load(keyFile, certificateFile, now, writer);
     }
     // The certificate is written first. Without a database beside it, it is left from an
     // interrupted first start.
@@ -139,10 +175,10 @@ public record NodeIdentity(
               + " is missing, and it is this node's identity (copy node.key from a backup into the"
               + " data folder)");
     }
-    return create(keyFile, certificateFile);
+    return create(keyFile, certificateFile, writer);
   }
 
-  private static NodeIdentity load(Path keyFile, Path certificateFile, Instant now)
+  private static NodeIdentity load(Path keyFile, Path certificateFile, Instant now, Writer writer)
       throws IOException {
     PrivateFile.require("identity", keyFile);
     PrivateKey key;
@@ -190,19 +226,20 @@ public record NodeIdentity(
     }
     try {
       X509Certificate issued = OwnCertificate.issue(key);
-      PrivateFile.write(certificateFile, toPem("CERTIFICATE", issued.getEncoded()));
+      writer.write(certificateFile, toPem("CERTIFICATE", issued.getEncoded()));
       return new NodeIdentity(key, issued, false, outdated);
     } catch (GeneralSecurityException unusable) {
       throw new IOException("identity: " + unusable.getMessage(), unusable);
     }
   }
 
-  private static NodeIdentity create(Path keyFile, Path certificateFile) throws IOException {
+  private static NodeIdentity create(Path keyFile, Path certificateFile, Writer writer)
+      throws IOException {
     try {
       KeyPair pair = KeyFiles.newKey();
       X509Certificate certificate = OwnCertificate.issue(pair.getPrivate());
-      PrivateFile.write(certificateFile, toPem("CERTIFICATE", certificate.getEncoded()));
-      PrivateFile.write(keyFile, toPem("PRIVATE KEY", pair.getPrivate().getEncoded()));
+      writer.write(certificateFile, toPem("CERTIFICATE", certificate.getEncoded()));
+      writer.write(keyFile, toPem("PRIVATE KEY", pair.getPrivate().getEncoded()));
       return new NodeIdentity(pair.getPrivate(), certificate, true, "");
     } catch (GeneralSecurityException unusable) {
       throw new IOException("identity: cannot create a key: " + unusable.getMessage(), unusable);

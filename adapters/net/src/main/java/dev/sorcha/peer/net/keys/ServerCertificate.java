@@ -66,6 +66,12 @@ public final class ServerCertificate {
     return loaded;
   }
 
+  /** Fails where {@link #load} would, and writes nothing. */
+  public static void check(Path certificate, Optional<Path> keyFile, String password)
+      throws IOException {
+    var _ = read(certificate, keyFile.orElse(certificate), password);
+  }
+
   /**
    * Returns the node's own certificate. It is made again, for the same key, when a name is missing.
    *

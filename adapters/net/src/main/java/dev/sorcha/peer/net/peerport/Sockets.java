@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The sockets of peers and their threads, shared by all nodes of a process. Uses Linux's epoll if
- * its library is present, otherwise the JDK's sockets (docs/adr/0019).
+ * its library is present, otherwise the JDK's sockets (design/adr/0019).
  */
 public final class Sockets {
 
@@ -35,7 +35,7 @@ public final class Sockets {
    * and each has two threads of its own, a single socket thread gets too little of a busy
    * processor. Dials then time out, and their replacements add load. 20 nodes on one processor lost
    * a quarter or more of 100 transactions a second with two socket threads, and none with eight
-   * (docs/adr/0005).
+   * (design/adr/0005).
    */
   private static final int MIN = 8;
 

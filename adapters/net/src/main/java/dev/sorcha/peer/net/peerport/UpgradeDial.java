@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Opens a gRPC connection by a {@link LinkUpgrade}: TLS for HTTP/1.1, the request, and HTTP/2 after
  * status 101. Any other response fails the connection as {@code UNIMPLEMENTED}.
  *
- * <p>Like {@code PortNegotiator}, it uses internal types of gRPC (docs/adr/0019), so tests pin the
- * behaviour that it relies on.
+ * <p>Like {@code PortNegotiator}, it uses internal types of gRPC (design/adr/0019), so tests pin
+ * the behaviour that it relies on.
  */
 final class UpgradeDial implements InternalProtocolNegotiator.ProtocolNegotiator {
 

@@ -2,11 +2,9 @@ package dev.sorcha.peer.net.tls;
 
 import dev.sorcha.peer.base.facts.Admission;
 import dev.sorcha.peer.base.facts.Admission.Admitted;
-import dev.sorcha.peer.base.facts.Member;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerName;
 import dev.sorcha.peer.net.keys.PeerIds;
-import dev.sorcha.peer.net.network.authority.MemberCertificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,14 +13,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiFunction;
-import org.bouncycastle.asn1.ASN1String;
-import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
-import org.bouncycastle.asn1.x500.RDN;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x500.style.BCStyle;
 
 /**
  * The certificates with which peers were admitted, so that they can be judged again. A peer may
@@ -40,9 +34,9 @@ final class AdmittedPeers {
   private record Shown(List<X509Certificate> chain, String network) {}
 
   /**
-   * @param name the name that an authority has certified, or empty
+   * @param name the name that an authority has certified
    */
-  private record Verdict(Admitted admitted, long version, String name) {
+  private record Verdict(Admitted admitted, long version, Optional<PeerName> name) {
     boolean hasExpired(Instant now) {
       return admitted.member().filter(member -> now.isAfter(member.until())).isPresent();
     }
@@ -71,7 +65,8 @@ final class AdmittedPeers {
    */
   void add(List<X509Certificate> chain, String network, Admitted admitted, long judgedAt) {
     PeerId peer = PeerIds.of(chain.getFirst());
-    String name = admitted.member().map(member -> nameOf(chain.getFirst(), member)).orElse("");
+    Optional<PeerName> name =
+        admitted.member().flatMap(member -> CertifiedName.of(chain.getFirst(), member));
     synchronized (this) {
       SequencedMap<Shown, Verdict> shown =
           Objects.requireNonNullElseGet(peers.remove(peer), LinkedHashMap::new);
@@ -85,31 +80,16 @@ final class AdmittedPeers {
     }
   }
 
-  /** Returns the name in a Sorcha URI, or else the subject's most specific common name. */
-  private static String nameOf(X509Certificate certificate, Member member) {
-    if (MemberCertificate.read(certificate).isPresent()) {
-      return member.name();
-    }
-    String name = "";
-    for (RDN part :
-        X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()).getRDNs()) {
-      for (AttributeTypeAndValue attribute : part.getTypesAndValues()) {
-        if (attribute.getType().equals(BCStyle.CN)
-            && attribute.getValue() instanceof ASN1String text) {
-          name = text.getString();
-        }
-      }
-    }
-    return PeerName.printable(name);
+  synchronized boolean contains(PeerId peer) {
+    return peers.containsKey(peer);
   }
 
   /** Returns the certified name of each peer that has one, from the certificate it showed last. */
-  synchronized Map<PeerId, String> names() {
-    Map<PeerId, String> names = new LinkedHashMap<>();
+  synchronized Map<PeerId, PeerName> names() {
+    Map<PeerId, PeerName> names = new LinkedHashMap<>();
     peers.forEach((peer, shown) ->
         shown.values().stream()
-            .map(Verdict::name)
-            .filter(name -> !name.isBlank())
+            .flatMap(verdict -> verdict.name().stream())
             .forEach(name -> names.put(peer, name)));
     return names;
   }

@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.security.auth.x500.X500Principal;
 
@@ -40,6 +41,34 @@ final class CertificatePaths {
     Search search = new Search(chain.subList(1, chain.size()));
     search.throughPeer(List.of(chain.getFirst()));
     return search.paths;
+  }
+
+  /**
+   * Returns a verified path from an authority to the first trusted one, which may be itself.
+   *
+   * @param chain the authority's certificate first, then its issuers in any order
+   */
+  Optional<List<X509Certificate>> fromAuthority(List<X509Certificate> chain) {
+    X509Certificate first = chain.getFirst();
+    return trusted.getOrDefault(first.getSubjectX500Principal(), List.of()).stream()
+        .filter(one -> isSameAuthority(one, first))
+        .findFirst()
+        .map(List::of)
+        .or(() ->
+            from(chain).stream()
+                .map(path ->
+                    path.subList(
+                        0, 1 + (int) path.stream().takeWhile(it -> !isTrusted(it)).count()))
+                .filter(path ->
+                    path.stream().allMatch(it -> it.getBasicConstraints() >= 0 || isTrusted(it)))
+                .filter(CertificatePaths::hasValidSignatures)
+                .findFirst());
+  }
+
+  /** Whether two certificates have the same name and the same key. */
+  static boolean isSameAuthority(X509Certificate one, X509Certificate other) {
+    return one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
+        && one.getPublicKey().equals(other.getPublicKey());
   }
 
   /** Verifies from the anchor downwards, so that no work is done with an outsider's key. */
@@ -79,11 +108,7 @@ final class CertificatePaths {
 
   /** Whether an authority is in the path already, perhaps with another of its certificates. */
   private static boolean hasAuthority(List<X509Certificate> path, X509Certificate authority) {
-    return path.stream()
-        .skip(1)
-        .anyMatch(one ->
-            one.getSubjectX500Principal().equals(authority.getSubjectX500Principal())
-                && one.getPublicKey().equals(authority.getPublicKey()));
+    return path.stream().skip(1).anyMatch(one -> isSameAuthority(one, authority));
   }
 
   private final class Search {

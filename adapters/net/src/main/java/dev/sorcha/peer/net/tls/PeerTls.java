@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Mutual TLS 1.3 for the peer port: by BoringSSL if its library is present, otherwise by the JDK
- * (docs/adr/0019). Sessions are never resumed: the peer ID is read from every connection's own
+ * (design/adr/0019). Sessions are never resumed: the peer ID is read from every connection's own
  * handshake.
  */
 public final class PeerTls {

@@ -20,13 +20,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1EncodableVector;
 import org.bouncycastle.asn1.ASN1GeneralizedTime;
+import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.ASN1SequenceParser;
 import org.bouncycastle.asn1.ASN1StreamParser;
 import org.bouncycastle.asn1.ASN1UTCTime;
@@ -65,8 +69,9 @@ final class RevocationList {
    * A list with the bytes that its signature covers, which are as large as the file.
    *
    * @param bytes a view that nobody changes
+   * @param der such a view of the whole list
    */
-  record Signed(RevocationList list, ByteBuffer bytes) {
+  record Signed(RevocationList list, ByteBuffer bytes, ByteBuffer der) {
 
     boolean isSignedBy(PublicKey key) {
       X509CRL head = list.head;
@@ -88,15 +93,34 @@ final class RevocationList {
 
   private static final String PSS = "RSASSA-PSS";
 
+  /** The extensions that a complete list may mark as critical. */
+  private static final List<String> UNDERSTOOD =
+      List.of(
+          Extension.issuingDistributionPoint.getId(),
+          Extension.cRLNumber.getId(),
+          Extension.authorityKeyIdentifier.getId(),
+          Extension.issuerAlternativeName.getId());
+
   /** The list without its entries. */
   private final X509CRL head;
 
   /** The {@linkplain #key keys} of the entries, sorted. */
   private final long[] keys;
 
+  private final ListEdition edition;
+
   private RevocationList(X509CRL head, long[] keys) {
     this.head = head;
     this.keys = keys;
+    byte[] number = head.getExtensionValue(Extension.cRLNumber.getId());
+    this.edition =
+        new ListEdition(
+            number == null
+                ? ListEdition.UNNUMBERED
+                : ASN1Integer.getInstance(ASN1OctetString.getInstance(number).getOctets())
+                    .getValue(),
+            head.getThisUpdate().toInstant(),
+            keys.length);
   }
 
   X500Principal issuer() {
@@ -109,6 +133,29 @@ final class RevocationList {
 
   Optional<Instant> nextUpdate() {
     return Optional.ofNullable(head.getNextUpdate()).map(date -> date.toInstant());
+  }
+
+  ListEdition edition() {
+    return edition;
+  }
+
+  /** Tells the lists of an issuer apart if it divides its certificates among them (5.2.5). */
+  byte[] scope() {
+    return Objects.requireNonNullElse(
+        head.getExtensionValue(Extension.issuingDistributionPoint.getId()), new byte[0]);
+  }
+
+  /** Whether it stands on its own: it is no delta list (5.2.4), and all of it is understood. */
+  boolean isComplete() {
+    Set<String> critical = head.getCriticalExtensionOIDs();
+    return head.getExtensionValue(Extension.deltaCRLIndicator.getId()) == null
+        && (critical == null || UNDERSTOOD.containsAll(critical))
+        && edition.number().bitLength() < Byte.SIZE * ListEdition.MAX_NUMBER_BYTES;
+  }
+
+  /** Whether it takes the place of another list of the same signer. */
+  boolean replaces(RevocationList other) {
+    return isComplete() && Arrays.equals(scope(), other.scope()) && edition.isAfter(other.edition);
   }
 
   Optional<Entry> entryOf(X509Certificate certificate) {
@@ -145,8 +192,12 @@ final class RevocationList {
         for (int at = 0; at < block.der().length; ) {
           at = parse(block.der(), at, lists);
         }
-      } catch (IOException | GeneralSecurityException | RuntimeException malformed) {
-        // Bouncy Castle reports an unexpected structure with several unchecked exceptions.
+      } catch (IOException
+          | GeneralSecurityException
+          | RuntimeException
+          | StackOverflowError malformed) {
+        // Bouncy Castle reports an unexpected structure with several unchecked exceptions, and
+        // parses nested ones by recursion.
         throw new IOException(block.name() + " is not a valid revocation list", malformed);
       }
     }
@@ -201,7 +252,8 @@ final class RevocationList {
       head.add(field.toASN1Primitive());
     }
     X509CRL parsed = (X509CRL) parseWithJdk(new DLSequence(head).getEncoded()).getFirst();
-    lists.add(new Signed(new RevocationList(parsed, keys), covered));
+    ByteBuffer whole = ByteBuffer.wrap(der, from, der.length - in.available() - from);
+    lists.add(new Signed(new RevocationList(parsed, keys), covered, whole));
     return der.length - in.available();
   }
 

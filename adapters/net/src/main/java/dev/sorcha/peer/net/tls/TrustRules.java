@@ -8,6 +8,7 @@ import dev.sorcha.peer.core.boundary.Exclusion;
 import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.Statement;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.PeerName;
 import dev.sorcha.peer.net.keys.KeyStrength;
 import dev.sorcha.peer.net.keys.PeerIds;
 import dev.sorcha.peer.net.network.authority.MemberCertificate;
@@ -81,6 +82,7 @@ public class TrustRules {
    * @param allowed file of the peers that mode {@code list} accepts
    * @param revocations file with revocation lists of the authorities
    * @param statements the membership of a private network
+   * @param sharedLists folder for the revocation lists that nodes pass on; empty to pass none on
    */
   public record Sources(
       String network,
@@ -89,9 +91,30 @@ public class TrustRules {
       List<X509Certificate> authorities,
       Optional<Path> allowed,
       Optional<Path> revocations,
-      Optional<StatementStore> statements) {
+      Optional<StatementStore> statements,
+      Optional<Path> sharedLists) {
     public Sources {
       authorities = List.copyOf(authorities);
+    }
+
+    /** Sources of a node that passes no revocation lists on. */
+    public Sources(
+        String network,
+        String certified,
+        Mode mode,
+        List<X509Certificate> authorities,
+        Optional<Path> allowed,
+        Optional<Path> revocations,
+        Optional<StatementStore> statements) {
+      this(
+          network,
+          certified,
+          mode,
+          authorities,
+          allowed,
+          revocations,
+          statements,
+          Optional.empty());
     }
 
     /** An open network. */
@@ -143,11 +166,13 @@ public class TrustRules {
     if (sources.allowed().isPresent()) {
       allowed = Optional.of(new AllowedPeers(sources.allowed().get()));
     }
-    Optional<Revocations> revocations = Optional.empty();
-    if (sources.revocations().isPresent()) {
-      revocations =
-          Optional.of(new Revocations(sources.revocations().get(), sources.authorities()));
+    Optional<SharedLists> shared = Optional.empty();
+    if (sources.sharedLists().isPresent()) {
+      shared =
+          Optional.of(new SharedLists(sources.sharedLists().get(), sources.authorities(), clock));
     }
+    Optional<Revocations> revocations =
+        Optional.of(new Revocations(sources.revocations(), sources.authorities(), shared));
     return new TrustRules(sources, allowed, revocations, clock);
   }
 
@@ -183,8 +208,25 @@ public class TrustRules {
   }
 
   /** The names in the certificates of a trusted authority, for as long as these are accepted. */
-  public Map<PeerId, String> certifiedNames() {
+  public Map<PeerId, PeerName> certifiedNames() {
     return admitted.names();
+  }
+
+  /** The revocation lists that nodes pass on; empty without a company's own authority. */
+  public Optional<SharedLists> sharedLists() {
+    return revocations.flatMap(Revocations::shared);
+  }
+
+  /** Whether a linked peer is more than a stranger in an open network. */
+  public boolean isKnown(PeerId linked) {
+    return mode != Mode.OPEN || admitted.contains(linked);
+  }
+
+  /** Tells the watcher that this node shows another certificate. */
+  public void onOwnCertificate(List<X509Certificate> chain) {
+    if (judge(chain) instanceof Admitted(var member)) {
+      member.ifPresent(own -> watcher.ifPresent(it -> it.onCertified(chain, own)));
+    }
   }
 
   /** The names that this node and its peers give themselves. No decision depends on them. */
@@ -359,7 +401,7 @@ public class TrustRules {
   public List<String> fileProblems() {
     List<String> problems = new ArrayList<>();
     allowed.flatMap(AllowedPeers::fileProblem).ifPresent(problems::add);
-    revocations.flatMap(Revocations::fileProblem).ifPresent(problems::add);
+    revocations.map(Revocations::fileProblems).ifPresent(problems::addAll);
     statements.flatMap(StatementStore::writeProblem).ifPresent(problems::add);
     return problems;
   }

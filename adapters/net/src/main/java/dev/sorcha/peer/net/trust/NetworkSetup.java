@@ -13,6 +13,7 @@ import dev.sorcha.peer.net.network.NextKey;
 import dev.sorcha.peer.net.network.PrivateNetwork;
 import dev.sorcha.peer.net.network.StagedMembership;
 import dev.sorcha.peer.net.network.authority.MemberCertificate;
+import dev.sorcha.peer.net.tls.SharedLists;
 import dev.sorcha.peer.net.tls.TrustRules;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,18 @@ public record NetworkSetup(
    */
   public static NetworkSetup of(Path dataDir, SecuritySettings settings, InstantSource clock)
       throws IOException {
-    NodeIdentity identity = identity(dataDir, settings);
+    return of(identity(dataDir, settings), dataDir, settings, clock);
+  }
+
+  /** Returns what {@link #of} would, and fails where it would, but writes nothing. */
+  public static NetworkSetup preview(Path dataDir, SecuritySettings settings, InstantSource clock)
+      throws IOException {
+    return of(NodeIdentity.read(dataDir, settings), dataDir, settings, clock);
+  }
+
+  private static NetworkSetup of(
+      NodeIdentity identity, Path dataDir, SecuritySettings settings, InstantSource clock)
+      throws IOException {
     Optional<PrivateNetwork> network = PrivateNetwork.of(dataDir);
     if (network.isPresent()) {
       return ofMember(identity, network.get(), settings, clock);
@@ -57,7 +69,10 @@ public record NetworkSetup(
               .formatted(dataDir.resolve("network/network.json")));
     }
     return new NetworkSetup(
-        identity, rules(settings, clock), Optional.empty(), settings.certificate().isPresent());
+        identity,
+        rules(dataDir, settings, clock),
+        Optional.empty(),
+        settings.certificate().isPresent());
   }
 
   /**
@@ -65,7 +80,7 @@ public record NetworkSetup(
    *
    * @throws IOException if a file is unusable or settings contradict each other
    */
-  public static TrustRules rules(SecuritySettings settings, InstantSource clock)
+  public static TrustRules rules(Path dataDir, SecuritySettings settings, InstantSource clock)
       throws IOException {
     List<X509Certificate> authorities =
         settings.trustedCas().isPresent() ? authorities(settings.trustedCas().get()) : List.of();
@@ -86,7 +101,8 @@ public record NetworkSetup(
             authorities,
             settings.allowedPeers(),
             settings.revocations(),
-            Optional.empty()),
+            Optional.empty(),
+            settings.trustedCas().map(_ -> dataDir.resolve(SharedLists.FOLDER))),
         clock);
   }
 
@@ -130,10 +146,7 @@ public record NetworkSetup(
   public static NodeIdentity identity(Path dataDir, SecuritySettings settings) throws IOException {
     var _ = new StagedMembership(dataDir).commit();
     NextKey.apply(dataDir);
-    return settings.certificate().isPresent()
-        ? NodeIdentity.load(
-            settings.certificate().get(), settings.certificatePassword().toCharArray(), dataDir)
-        : NodeIdentity.loadOrCreate(dataDir);
+    return NodeIdentity.loadOrCreate(dataDir, settings);
   }
 
   private static NetworkSetup ofMember(

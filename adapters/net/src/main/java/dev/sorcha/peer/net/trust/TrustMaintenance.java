@@ -37,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ public final class TrustMaintenance implements AutoCloseable {
 
   private final Parts parts;
   private final Optional<LocalMember> member;
+  private final Optional<CertificateRenewal> ownCertificate;
   private final ScheduledExecutorService timer;
 
   private record Parts(
@@ -81,6 +83,10 @@ public final class TrustMaintenance implements AutoCloseable {
     this.parts = parts;
     Optional<PrivateNetwork> network = parts.setup().network();
     this.member = network.isPresent() ? Optional.of(open(network.get())) : Optional.empty();
+    this.ownCertificate =
+        network.isEmpty() && parts.security().certificate().isPresent()
+            ? Optional.of(new CertificateRenewal(parts.dataDir(), parts.security(), parts.setup()))
+            : Optional.empty();
     // A member has a second thread, because calls to other nodes must not delay the other tasks.
     this.timer =
         Executors.newScheduledThreadPool(
@@ -108,7 +114,10 @@ public final class TrustMaintenance implements AutoCloseable {
                 parts.clock(),
                 KeyFiles::newKey,
                 new SecureRandom()));
-    store.subscribe(known -> parts.mailbox().put(new Input.StatementsKnown(known)));
+    // The first call has the statements of earlier runs.
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    store.subscribe(
+        known -> parts.mailbox().put(new Input.StatementsKnown(known, isFirst.getAndSet(false))));
     store.shown().subscribe(opened::onCertificate);
     parts.port().serveMemberships(new ServedMember(opened, network));
     return opened;
@@ -213,11 +222,25 @@ public final class TrustMaintenance implements AutoCloseable {
     var _ = mailbox.<Report.Refreshing>ask(Input.RefreshAsked::new);
   }
 
-  private void reviewPeers() {
+  private void reviewPeers() throws IOException {
     parts.steps().poll().ifPresent(this::onClockStepped);
+    // The list that is read next may revoke the certificate that this one replaces.
+    Optional<List<X509Certificate>> renewed = ownCertificate.flatMap(CertificateRenewal::poll);
+    if (renewed.isPresent()) {
+      parts.setup().rules().onOwnCertificate(renewed.get());
+      show(parts, renewed.get());
+      redial(parts.mailbox());
+      LOG.info("certificate-renewed until={}", parts.tls().certificateUntil());
+    }
     for (PeerId peer : parts.setup().rules().refresh()) {
       parts.mailbox().put(new Input.Vouched(peer, Roles.DEFAULT, Duration.ZERO));
     }
+    parts.port().offerRevocationLists();
+  }
+
+  private static void show(Parts parts, List<X509Certificate> chain) throws IOException {
+    parts.tls().renew(parts.setup().identity().with(chain));
+    parts.port().showCertificates(chain);
   }
 
   /** Returns this node as a member, which it is only in a private network. */
@@ -229,7 +252,11 @@ public final class TrustMaintenance implements AutoCloseable {
   public LocalMember requireMember() throws Issuer.RefusedException {
     return member.orElseThrow(() ->
         new Issuer.RefusedException(
-            "this node belongs to no private network ('sorcha-peer network create NAME')"));
+            parts.security().trustedCas().isPresent()
+                ? "your own authority admits the members of this network: it issues their"
+                    + " certificates, and revokes them with a list in Security.RevocationList"
+                    + " ('sorcha-peer members' shows both)"
+                : "this node belongs to no private network ('sorcha-peer network create NAME')"));
   }
 
   /** Gets a certificate for a new key, which is in force from the next start on. */
@@ -250,7 +277,10 @@ public final class TrustMaintenance implements AutoCloseable {
   public List<String> fileProblems() {
     return Stream.concat(
             parts.setup().rules().fileProblems().stream(),
-            member.flatMap(LocalMember::keyProblem).stream())
+            member
+                .flatMap(LocalMember::keyProblem)
+                .or(() -> ownCertificate.flatMap(CertificateRenewal::problem))
+                .stream())
         .toList();
   }
 
@@ -275,9 +305,7 @@ public final class TrustMaintenance implements AutoCloseable {
 
     @Override
     public void onCertificate(X509Certificate before, X509Certificate renewed) throws IOException {
-      List<X509Certificate> chain = List.of(renewed);
-      parts.tls().renew(parts.setup().identity().with(chain));
-      parts.port().showCertificates(chain);
+      show(parts, List.of(renewed));
       if (!MemberCertificate.isValidAt(before, parts.clock().instant())) {
         redial(parts.mailbox());
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.sorcha.peer.base.config.SecuritySettings;
 import dev.sorcha.peer.net.network.authority.Authority;
 import dev.sorcha.peer.support.OpenSsl;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,7 +80,17 @@ final class KeyReaderTest {
   }
 
   private NodeIdentity load(Path file, String password) throws IOException {
-    return NodeIdentity.load(file, password.toCharArray(), folder);
+    return NodeIdentity.loadOrCreate(
+        folder,
+        new SecuritySettings(
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(file),
+            password,
+            Optional.empty(),
+            Optional.empty(),
+            ""));
   }
 
   private void assertIsWhole(NodeIdentity identity, String name) throws IOException {

@@ -171,7 +171,7 @@ final class SavedFilesTest {
 
     assertThatIOException().isThrownBy(() -> lists(file)).withMessageStartingWith(file + ": ");
     assertThat(running.refresh()).isFalse();
-    assertThat(running.fileProblem().orElseThrow()).containsPattern("(line|byte) \\d+");
+    assertThat(running.fileProblems().getFirst()).containsPattern("(line|byte) \\d+");
     assertThat(refusesLaptop(running)).isTrue();
     assertThatIOException().isThrownBy(() -> lists(save(damage.of(revoking), utf8(emptyList))));
   }

@@ -260,7 +260,7 @@ final class LogBackup implements AutoCloseable {
       for (LogCursor at = log.reads().after(0); at.next(); ) {
         SegmentEntry entry = at.entry();
         first = Math.min(first, entry.position());
-        if (!entry.is(LogRecord.PRUNED) && !entry.is(LogRecord.RETURNED)) {
+        if (!entry.is(LogRecord.PRUNED)) {
           if (!marks.hasBody(entry)) {
             pending += isPending.test(entry) ? 1 : 0;
           } else if (marks.countsAsOwn(entry)) {

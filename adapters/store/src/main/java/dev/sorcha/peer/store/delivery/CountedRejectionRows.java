@@ -65,4 +65,12 @@ public final class CountedRejectionRows {
   static void delete(Connection on, String subscriber) throws SQLException {
     Sql.update(on, "DELETE FROM counted_rejections WHERE subscriber = ?", subscriber);
   }
+
+  /** Deletes the rows of a subscriber if their counts have this sum, and returns their number. */
+  public static int deleteIfSumIs(Connection on, String subscriber, long sum) throws SQLException {
+    String delete =
+        "DELETE FROM counted_rejections WHERE subscriber = ?1"
+            + " AND ?2 = (SELECT sum(count) FROM counted_rejections WHERE subscriber = ?1)";
+    return Sql.update(on, delete, subscriber, sum);
+  }
 }

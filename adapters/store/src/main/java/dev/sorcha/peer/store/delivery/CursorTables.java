@@ -193,7 +193,7 @@ public record CursorTables(
         SubscriberRows.remove(on, name);
       }
     }
-    // An update keeps the subscriber's verdicts, which a deletion would take with it.
+    // An update keeps the subscriber's rejections, which a deletion would take with it.
     String replace =
         columns(on, "subscribers").stream()
             .map(column -> column + " = excluded." + column)

@@ -94,11 +94,16 @@ public final class Gaps {
   }
 
   /** Removes repaired sequences from the gaps that damage caused. */
-  public synchronized void remove(long after, long through) {
+  public void remove(long after, long through) {
+    remove(after, through, Gap.Cause.DAMAGED);
+  }
+
+  /** Removes sequences that the log has again from the gaps of one cause. */
+  public synchronized void remove(long after, long through, Gap.Cause cause) {
     List<Range> next = new ArrayList<>();
     for (Range range : ranges) {
       Gap gap = range.gap();
-      if (gap.cause() != Gap.Cause.DAMAGED || gap.through() <= after || through <= gap.after()) {
+      if (gap.cause() != cause || gap.through() <= after || through <= gap.after()) {
         next.add(range);
         continue;
       }

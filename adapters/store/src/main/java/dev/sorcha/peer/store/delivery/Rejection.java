@@ -5,7 +5,7 @@ import dev.sorcha.peer.store.Delivery;
 import java.util.Optional;
 
 /**
- * A transaction or message that a subscriber could not handle, or has found invalid.
+ * A transaction or message that a subscriber could not handle.
  *
  * @param item the transaction. For a message it is the envelope, with the message's position as its
  *     sequence
@@ -24,9 +24,7 @@ public record Rejection(
     long rejectedAt,
     boolean isRetrying) {
 
-  /**
-   * How a rejection came about. This decides its share of the limits, and whether it is a fault.
-   */
+  /** How a rejection came about. This decides what happens at the limits. */
   public enum Cause {
     /** An operator has skipped the item, and may use every reserve for it. */
     SKIPPED,
@@ -36,20 +34,11 @@ public record Rejection(
     /** The same, but beyond its origin's share, or without room, the item is only counted. */
     SET_ASIDE_OR_COUNTED,
 
-    /** The verdict of a handler that has given up. */
-    GAVE_UP,
+    /** The same, through a verdict. An accepting verdict withdraws it. */
+    VERDICT;
 
-    /** A verdict that is the normal work of a validator. */
-    DELIBERATE,
-
-    /**
-     * A verdict that may be either of these. It is no fault, but has its own room, so that a
-     * validator cannot displace a failure.
-     */
-    UNSTATED;
-
-    boolean isFailure() {
-      return this != DELIBERATE && this != UNSTATED;
+    public boolean countsExcess() {
+      return this == SET_ASIDE_OR_COUNTED || this == VERDICT;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.store.delivery;
 
+import dev.sorcha.peer.base.facts.SubscriberVerdict;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.Delivery;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -37,19 +37,17 @@ public final class RejectionRows {
    */
   public static boolean add(Connection on, Rejection rejection, Rejection.Cause cause)
       throws SQLException {
-    boolean isDeliberate = !cause.isFailure();
-    boolean isVerdict = isDeliberate || cause == Rejection.Cause.GAVE_UP;
-    if (renew(on, rejection, isDeliberate, isVerdict)) {
+    boolean isVerdict = cause == Rejection.Cause.VERDICT;
+    if (renew(on, rejection, isVerdict)) {
       return true;
     }
-    OptionalInt place = RejectionRoom.place(on, rejection, cause);
-    if (place.isEmpty()) {
-      if (cause == Rejection.Cause.SET_ASIDE_OR_COUNTED) {
+    if (!RejectionRoom.admits(on, rejection, cause)) {
+      if (cause.countsExcess()) {
         CountedRejectionRows.add(on, rejection);
       }
       return false;
     }
-    insert(on, rejection, place.getAsInt(), isVerdict);
+    insert(on, rejection, isVerdict);
     return true;
   }
 
@@ -71,23 +69,23 @@ public final class RejectionRows {
     if (added.isEmpty()) {
       return true;
     }
-    OptionalInt place = RejectionRoom.place(on, added.getFirst(), cause);
+    boolean hasRoom = RejectionRoom.admits(on, added.getFirst(), cause);
     for (Rejection message : added) {
-      if (place.isPresent()) {
-        insert(on, message, place.getAsInt(), false);
-      } else if (cause == Rejection.Cause.SET_ASIDE_OR_COUNTED) {
+      if (hasRoom) {
+        insert(on, message, false);
+      } else if (cause.countsExcess()) {
         CountedRejectionRows.addOnce(on, message);
       }
     }
-    return place.isPresent();
+    return hasRoom;
   }
 
-  private static void insert(Connection on, Rejection rejection, int place, boolean isVerdict)
+  private static void insert(Connection on, Rejection rejection, boolean isVerdict)
       throws SQLException {
     Delivery item = rejection.item();
     Sql.update(
         on,
-        "INSERT INTO rejections SELECT name, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ? FROM subscribers"
+        "INSERT INTO rejections SELECT name, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, ?, ? FROM subscribers"
             + " WHERE name = ?",
         item.sequence(),
         item.id().toBytes(),
@@ -97,32 +95,20 @@ public final class RejectionRows {
         rejection.indexEntry(),
         rejection.reason(),
         rejection.rejectedAt(),
-        place,
         isVerdict,
         rejection.origin().map(PeerId::hex).orElse(""),
         rejection.subscriber());
   }
 
-  /**
-   * A failure remains one until an operator has retried it. A verdict does not take over what was
-   * set aside, or the next verdict could withdraw it.
-   */
-  private static boolean renew(
-      Connection on, Rejection next, boolean isDeliberate, boolean isVerdict) throws SQLException {
+  /** A verdict does not take over what was set aside, or the next verdict could withdraw it. */
+  private static boolean renew(Connection on, Rejection next, boolean isVerdict)
+      throws SQLException {
     String update =
         "UPDATE rejections SET reason = ?, rejected_at = max(?, rejected_at + 1), is_retrying = 0,"
-            + " is_deliberate = iif(?, max(is_deliberate, is_retrying), 0),"
             + " is_verdict = (? AND is_verdict)"
             + " WHERE subscriber = ? AND position = ?";
     return Sql.update(
-            on,
-            update,
-            next.reason(),
-            Instant.now(),
-            isDeliberate,
-            isVerdict,
-            next.subscriber(),
-            next.position())
+            on, update, next.reason(), Instant.now(), isVerdict, next.subscriber(), next.position())
         > 0;
   }
 
@@ -156,6 +142,11 @@ public final class RejectionRows {
     return Sql.list(on, "SELECT * FROM rejections " + clauses, RejectionRows::rejection, values);
   }
 
+  public static List<Long> positions(Connection on, String subscriber) throws SQLException {
+    String select = "SELECT position FROM rejections WHERE subscriber = ? ORDER BY position";
+    return Sql.list(on, select, row -> row.getLong(1), subscriber);
+  }
+
   private static Rejection rejection(ResultSet row) throws SQLException {
     var item =
         new Delivery(
@@ -180,16 +171,7 @@ public final class RejectionRows {
 
   /** Counts the rejections of each subscriber that are, or are not, being retried. */
   public static Map<String, Integer> counts(Connection on, boolean isRetrying) throws SQLException {
-    return countsWhere(on, isRetrying ? "is_retrying" : "NOT is_retrying");
-  }
-
-  /** Counts the items that each subscriber could not handle, and that wait for an operator. */
-  public static Map<String, Integer> failures(Connection on) throws SQLException {
-    return countsWhere(on, "NOT is_retrying AND NOT is_deliberate");
-  }
-
-  private static Map<String, Integer> countsWhere(Connection on, String condition)
-      throws SQLException {
+    String condition = isRetrying ? "is_retrying" : "NOT is_retrying";
     Map<String, Integer> counts = new TreeMap<>();
     Sql.each(
         on,
@@ -231,6 +213,7 @@ public final class RejectionRows {
   /** Deletes a rejection whose retry has succeeded; false if it was rejected again meanwhile. */
   public static boolean resolve(Connection on, Rejection retried) throws SQLException {
     String clauses = "subscriber = ? AND position = ? AND rejected_at = ?";
+    deleteOldVerdict(on, retried.subscriber(), retried.item().id());
     return delete(
         on,
         retried.item().id(),
@@ -244,6 +227,34 @@ public final class RejectionRows {
   public static void withdraw(Connection on, String subscriber, TxId id) throws SQLException {
     String clauses = "subscriber = ? AND hash = ? AND is_verdict";
     var _ = delete(on, id, clauses, subscriber, id.toBytes());
+    deleteOldVerdict(on, subscriber, id);
+  }
+
+  /**
+   * Returns the rejections of a transaction as verdicts, by subscriber. Versions up to 0.5.0 also
+   * filled the table {@code verdicts}, whose rows count until their IDs are forgotten.
+   */
+  public static List<SubscriberVerdict> verdicts(Connection on, TxId id) throws SQLException {
+    Map<String, SubscriberVerdict> latest = new TreeMap<>();
+    for (String select :
+        List.of(
+            "SELECT subscriber, accepted, reason, judged_at FROM verdicts WHERE hash = ?",
+            "SELECT subscriber, 0, reason, rejected_at FROM rejections"
+                + " WHERE hash = ? AND length(index_entry) = 0")) {
+      Sql.each(on, select, row -> latest.put(row.getString(1), verdict(row)), id.toBytes());
+    }
+    return List.copyOf(latest.values());
+  }
+
+  private static SubscriberVerdict verdict(ResultSet row) throws SQLException {
+    return new SubscriberVerdict(
+        row.getString(1), row.getBoolean(2), row.getString(3), row.getLong(4));
+  }
+
+  private static void deleteOldVerdict(Connection on, String subscriber, TxId id)
+      throws SQLException {
+    String delete = "DELETE FROM verdicts WHERE hash = ? AND subscriber = ?";
+    Sql.update(on, delete, id.toBytes(), subscriber);
   }
 
   private static boolean delete(Connection on, TxId id, String clauses, Object... values)

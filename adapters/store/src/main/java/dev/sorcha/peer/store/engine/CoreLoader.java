@@ -9,7 +9,6 @@ import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.StoreException;
-import dev.sorcha.peer.store.delivery.VerdictRows;
 import dev.sorcha.peer.store.log.LogCursor;
 import dev.sorcha.peer.store.log.LogReads;
 import dev.sorcha.peer.store.log.LogRecord;
@@ -33,15 +32,16 @@ import java.util.function.Predicate;
  */
 public final class CoreLoader {
 
-  /** The maximum number of rejected IDs to read at a start: as many as the core remembers. */
-  private static final int MAX_REJECTED = 65_536;
-
   private final StoreReader reader;
   private final LogReads records;
   private final BodyReads bodies;
   private final OutboxState outbox;
   private final Path peersFile;
   private final int heldIds;
+
+  /** Whether the core is to know the ID of a record. */
+  private final Predicate<SegmentEntry> isKnown;
+
   private final Consumer<Input> sink;
 
   CoreLoader(
@@ -51,6 +51,7 @@ public final class CoreLoader {
       OutboxState outbox,
       Path peersFile,
       int heldIds,
+      Predicate<SegmentEntry> isKnown,
       Consumer<Input> sink) {
     this.reader = reader;
     this.records = records;
@@ -58,6 +59,7 @@ public final class CoreLoader {
     this.outbox = outbox;
     this.peersFile = peersFile;
     this.heldIds = heldIds;
+    this.isKnown = isKnown;
     this.sink = sink;
   }
 
@@ -68,6 +70,8 @@ public final class CoreLoader {
 
   /**
    * Reads everything that a starting node needs. It must run before the first save.
+   *
+   * <p>An archive leaves out what it has pruned, so that the core fetches it again.
    *
    * @param isWithheld sequences whose transactions the core must not offer to peers. They are left
    *     out, unless they were submitted here or wait in the outbox
@@ -80,13 +84,29 @@ public final class CoreLoader {
     return new StoredState(
             reader.readBlocking(() -> withAccounts(waiting)),
             reader.query(OutboxRows::dead),
-            reader.readBlocking(() -> records.newest(heldIds, isHeld)),
+            reader.readBlocking(() -> records.newest(heldIds, isHeld.and(isKnown))),
             known.pins(),
             known.peers(),
             known.tableKey(),
-            known.reputations(),
-            reader.query(on -> VerdictRows.rejected(on, MAX_REJECTED)))
+            known.reputations())
         .withSpill(outbox.spill());
+  }
+
+  /** An entry of the outbox or a dead letter, with its position in the log. */
+  public record Pending(long position, TxId id) {}
+
+  /** Lists up to {@code max} of them, ascending. It must run before the first save. */
+  List<Pending> pendingAfter(long position, int max) throws StoreException {
+    return reader.readBlocking(() -> {
+      List<Pending> found = new ArrayList<>();
+      for (LogCursor at = records.after(position); found.size() < max && at.next(); ) {
+        SegmentEntry entry = at.entry();
+        if (!entry.is(LogRecord.PRUNED) && (outbox.has(entry.id()) || outbox.isInSpill(entry))) {
+          found.add(new Pending(entry.position(), entry.id()));
+        }
+      }
+      return found;
+    });
   }
 
   /** Takes the account of each row from its record. The rows are in order of sequence. */

@@ -5,15 +5,18 @@ import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
+import dev.sorcha.peer.core.boundary.LookupFor;
 import dev.sorcha.peer.core.history.serving.LogListing;
 import dev.sorcha.peer.core.history.serving.LogView;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.StoreConfig;
 import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.log.Horizon;
 import dev.sorcha.peer.store.log.LogReads;
 import dev.sorcha.peer.store.log.LogRecord;
 import dev.sorcha.peer.store.log.TransactionLog;
+import dev.sorcha.peer.store.retention.ArchiveInventory;
 import dev.sorcha.peer.store.retention.DisplacedIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +65,7 @@ public final class LogPages {
 
   private final InstantSource wallClock;
   private final long maxIds;
+  private final Optional<ArchiveInventory> inventory;
 
   /**
    * The pages of one request share a limit of age, and each dates its transactions alike. Together
@@ -77,7 +81,9 @@ public final class LogPages {
       LongSupplier last,
       LongSupplier lastCommitted,
       InstantSource wallClock,
+      Optional<ArchiveInventory> inventory,
       StoreConfig config) {
+    this.inventory = inventory;
     this.reader = reader;
     this.log = log;
     this.records = log.reads();
@@ -115,9 +121,11 @@ public final class LogPages {
    * its duplicates. It needs the displaced IDs too, so the look-up fails without them. Never
    * blocks.
    *
-   * @param needsBodies whether a transaction whose body is pruned counts as lacking
+   * <p>An archive lacks what it has pruned. But its applications have had that, so it is no loss.
    */
-  public void findMissing(Effect.FindMissing request, boolean needsBodies, Consumer<Input> then) {
+  public void findMissing(Effect.FindMissing request, Consumer<Input> then) {
+    boolean needsBodies =
+        inventory.isPresent() && !(request.requester() instanceof LookupFor.Shortfall);
     reader.readAsync(
         () -> {
           List<TxId> absent =
@@ -151,6 +159,10 @@ public final class LogPages {
 
   /** Measures how far back the log recognises duplicates. */
   public LogMemory memory(Identity identity) throws StoreException {
+    if (inventory.isPresent()) {
+      return LogMemory.ofArchive(
+          Math.max(last.getAsLong(), lastRecord()), maxIds, inventory.get().pruned());
+    }
     return reader.readBlocking(() -> read(identity, listing -> listing.memory(maxIds)));
   }
 
@@ -197,6 +209,20 @@ public final class LogPages {
   /** Returns when the record at a position was stored; empty if it cannot be read. */
   public Optional<Instant> storedAt(long position) throws StoreException {
     return reader.readBlocking(() -> readableHeadAt(position).map(LogRecord::at));
+  }
+
+  /**
+   * Whether the record at a position is an old transaction that came to an archive after it had
+   * pruned.
+   */
+  public boolean isRefilled(long position) throws StoreException {
+    Horizon.Marks marks = log.horizon().marks();
+    return inventory.isPresent()
+        && Math.max(marks.own(), marks.peers()) > 0
+        && reader
+            .readBlocking(() -> readableHeadAt(position))
+            .flatMap(LogRecord::firstSeen)
+            .isPresent();
   }
 
   /** Returns the newest position in a range whose record was fetched as an old one; otherwise 0. */

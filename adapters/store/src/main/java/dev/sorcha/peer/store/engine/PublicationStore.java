@@ -69,7 +69,7 @@ public final class PublicationStore {
     rows.putBlock(number, ByteBuffer.allocate(0));
   }
 
-  /** Whether an envelope is a dead letter, or was one until an operator discarded it. */
+  /** Whether a transaction is a dead letter, or was one until an operator discarded it. */
   public boolean isDeadOrDiscarded(TxId id) throws StoreException {
     return reader.query(on -> OutboxRows.isDeadOrDiscarded(on, id));
   }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.store.engine;
 
+import dev.sorcha.peer.base.facts.SubscriberVerdict;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.delivery.CountedRejectionRows;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What subscribers have rejected, with copies of the transactions. Thread-safe. An edit completes
@@ -20,7 +20,6 @@ public final class RejectionStore {
 
   private final StoreWriter writer;
   private final StoreReader reader;
-  private final AtomicInteger unkept = new AtomicInteger();
 
   RejectionStore(StoreWriter writer, StoreReader reader) {
     this.writer = writer;
@@ -45,19 +44,6 @@ public final class RejectionStore {
       RejectionRows.addChunks(on, messages.getFirst().item().id(), 0, isKept ? chunks : List.of());
       return isKept;
     });
-  }
-
-  /** Counts a transaction on which a handler may have given up, and for which there was no room. */
-  public void countUnkept() {
-    unkept.incrementAndGet();
-  }
-
-  /**
-   * The number of such transactions since the start, or since an operator last discarded
-   * rejections.
-   */
-  public int unkept() {
-    return unkept.get();
   }
 
   /** All rejections of messages. */
@@ -92,6 +78,16 @@ public final class RejectionStore {
         max);
   }
 
+  /** The positions of all rejections of a subscriber, in order. */
+  public List<Long> positions(String subscriber) throws StoreException {
+    return reader.query(on -> RejectionRows.positions(on, subscriber));
+  }
+
+  /** Deletes a subscriber's counts of rejections without a copy, if they have this sum. */
+  public CompletableFuture<Integer> resetCounts(String subscriber, long sum) {
+    return writer.edit(on -> CountedRejectionRows.deleteIfSumIs(on, subscriber, sum));
+  }
+
   /** The first rejection of a subscriber after a position that is being retried. */
   public Optional<Rejection> nextRetry(String subscriber, long position) throws StoreException {
     String clauses =
@@ -120,11 +116,6 @@ public final class RejectionStore {
     return reader.query(on -> RejectionRows.counts(on, isRetrying));
   }
 
-  /** Counts the items that each subscriber could not handle, and that wait for an operator. */
-  public Map<String, Integer> failures() throws StoreException {
-    return reader.query(RejectionRows::failures);
-  }
-
   /** The rejections of all subscribers that have no copy, the highest count first. */
   public List<CountedRejections> counted() throws StoreException {
     return reader.query(CountedRejectionRows::all);
@@ -137,8 +128,20 @@ public final class RejectionStore {
 
   /** Deletes a subscriber's rejections at these positions, or all. */
   public CompletableFuture<Integer> discard(String subscriber, List<Long> positions) {
-    unkept.set(0);
     return writer.edit(on -> RejectionRows.discard(on, subscriber, positions));
+  }
+
+  /** Deletes what a subscriber's verdict has rejected, because it accepts it after all. */
+  public CompletableFuture<?> withdraw(String subscriber, TxId id) {
+    return writer.edit(on -> {
+      RejectionRows.withdraw(on, subscriber, id);
+      return id;
+    });
+  }
+
+  /** The rejections of a transaction as verdicts, by subscriber. */
+  public List<SubscriberVerdict> verdicts(TxId id) throws StoreException {
+    return reader.query(on -> RejectionRows.verdicts(on, id));
   }
 
   /** Deletes a rejection whose retry has succeeded; false if it was rejected again meanwhile. */

@@ -48,7 +48,7 @@ final class SaveQueue {
   /**
    * Pause after a group with {@link #SEVERAL} bodies or more. Those that arrive meanwhile share one
    * fsync, and further on one message to each peer. With 64 submissions in flight each is answered
-   * sooner, for a third less processor time (docs/adr/0005).
+   * sooner, for a third less processor time (design/adr/0005).
    */
   private static final Duration GATHERING = Duration.ofMillis(1);
 

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.store.engine;
 
 import dev.sorcha.peer.core.model.Chunk;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.disk.DiskSpaceMonitor;
 import dev.sorcha.peer.store.large.StagingFiles;
@@ -79,7 +80,7 @@ public final class StagingArea {
     }
   }
 
-  /** Reads a complete body back. Blocks. */
+  /** Reads a complete body back, or its first chunks. Blocks. */
   public byte[] read(long stage, int sizeBytes) throws StoreException {
     ByteBuffer body = ByteBuffer.allocate(sizeBytes);
     try {
@@ -90,6 +91,13 @@ public final class StagingArea {
       throw new StoreException("not saved: " + e, e);
     }
     return body.array();
+  }
+
+  /** The same for a body that has arrived from peers or from a file. */
+  public byte[] readArriving(TxId id, int sizeBytes) throws StoreException {
+    return read(
+        stages.find(id).orElseThrow(() -> new StoreException("its chunks were discarded")),
+        sizeBytes);
   }
 
   /** Whether a chunk has been waiting for the disk for too long. */

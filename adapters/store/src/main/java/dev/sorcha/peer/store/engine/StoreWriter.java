@@ -142,6 +142,7 @@ public final class StoreWriter implements AutoCloseable {
           put.size() + " changed and " + gone.size() + " removed reputations and bans";
       case Change.NewRepairSource _ -> "the request to retry a repair";
       case Change.NoRepairSource _ -> "the end of the wait for a repair";
+      case Change.Forget(var peer) -> "the removal of the peer " + peer.shortHex();
       case Change.TableKey _ -> "the key of the peer table";
       case Change.OfOutbox ofOutbox -> OutboxState.describe(ofOutbox);
       case Change.OfBody _, Change.Large _, Change.OfSpill _, Change.Pin _ -> change.toString();

@@ -3,16 +3,13 @@ package dev.sorcha.peer.store.engine;
 import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.base.facts.ShareOwner;
 import dev.sorcha.peer.base.facts.Subscriber;
-import dev.sorcha.peer.base.facts.SubscriberVerdict;
 import dev.sorcha.peer.core.boundary.Input;
-import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.delivery.Bookmark;
 import dev.sorcha.peer.store.delivery.BookmarkRows;
 import dev.sorcha.peer.store.delivery.DeliveryRange;
 import dev.sorcha.peer.store.delivery.ExpiredCountRows;
 import dev.sorcha.peer.store.delivery.SubscriberRows;
-import dev.sorcha.peer.store.delivery.VerdictRows;
 import dev.sorcha.peer.store.log.LogReads;
 import dev.sorcha.peer.store.sql.Sql;
 import java.util.List;
@@ -23,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The named subscribers with their cursors and validation results. Thread-safe.
+ * The named subscribers with their cursors. Thread-safe.
  *
  * <p>An edit completes after its fsync. If it fails with a {@link StoreException}, it may have
  * taken effect nevertheless.
@@ -171,44 +168,5 @@ public final class SubscriberStore {
             Math.max(subscriber.acknowledged(), subscriber.prunedAtStart()), handled.through());
     return handled.except().stream().filter(it -> it > subscriber.acknowledged()).count()
         + (cursor < deliveries.last() ? reader.readBlocking(() -> records.countAfter(cursor)) : 0);
-  }
-
-  /**
-   * Stores a subscriber's validation result in place of its earlier one, and reports it to the
-   * sink.
-   *
-   * @param reason reason of a rejection, or empty
-   * @param isAdvisory whether the verdict cannot stop the transaction's spread
-   * @return whether any subscriber rejects the transaction; empty if there is no such transaction
-   *     or subscriber
-   */
-  public CompletableFuture<Optional<Boolean>> saveVerdict(
-      String subscriber, TxId id, boolean accepted, String reason, boolean isAdvisory) {
-    LogReads.Known known;
-    try {
-      known = reader.readBlocking(() -> records.known(id)).orElse(null);
-    } catch (StoreException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    if (known == null) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    var verdict = new SubscriberVerdict(subscriber, accepted, reason, System.currentTimeMillis());
-    int size = known.hasBody() ? known.sizeBytes() : 0;
-    Consumer<Boolean> report =
-        any ->
-            sink.accept(
-                new Input.Judged(id, size, subscriber, accepted, reason, any && !isAdvisory));
-    return writer
-        .edit(on -> VerdictRows.write(on, id, known.sequence(), verdict, isAdvisory))
-        .thenApply(rejected -> {
-          rejected.ifPresent(report);
-          return rejected;
-        });
-  }
-
-  /** The validation results of a transaction, by subscriber. */
-  public List<SubscriberVerdict> verdicts(TxId id) throws StoreException {
-    return reader.query(on -> VerdictRows.of(on, id));
   }
 }

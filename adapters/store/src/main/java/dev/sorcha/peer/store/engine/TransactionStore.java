@@ -7,6 +7,7 @@ import dev.sorcha.peer.base.facts.StoreStatus;
 import dev.sorcha.peer.base.facts.StoreUsage;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Manifest;
 import dev.sorcha.peer.core.model.Transaction;
@@ -26,6 +27,7 @@ import dev.sorcha.peer.store.log.LogReads;
 import dev.sorcha.peer.store.log.LogRecord;
 import dev.sorcha.peer.store.log.LogSums;
 import dev.sorcha.peer.store.log.TransactionLog;
+import dev.sorcha.peer.store.retention.ArchiveInventory;
 import dev.sorcha.peer.store.retention.DisplacedIds;
 import dev.sorcha.peer.store.sql.Database;
 import java.io.File;
@@ -76,6 +78,7 @@ public final class TransactionStore implements AutoCloseable {
   private final NumberJumps jumps;
   private final DiskUsage diskUsage;
   private final AtomicLong addedGaps = new AtomicLong();
+  private volatile boolean hasFullHistory;
 
   /** Opens the files and starts the threads. */
   TransactionStore(
@@ -101,7 +104,14 @@ public final class TransactionStore implements AutoCloseable {
     this.bodies = new BodyReads(records, files.large);
     this.loader =
         new CoreLoader(
-            reader, records, bodies, files.outbox, files.peersFile, config.heldIds(), sink);
+            reader,
+            records,
+            bodies,
+            files.outbox,
+            files.peersFile,
+            config.heldIds(),
+            entry -> inventory().isEmpty() || files.log.horizon().hasBody(entry),
+            sink);
     this.pages =
         new LogPages(
             reader,
@@ -110,6 +120,7 @@ public final class TransactionStore implements AutoCloseable {
             this::maxAssignedSequence,
             this::lastSequence,
             environment.wallClock(),
+            writes.retention.inventory(),
             config);
     this.staging =
         new StagingArea(
@@ -154,6 +165,11 @@ public final class TransactionStore implements AutoCloseable {
   /** The reads that serve catching up. */
   public LogPages pages() {
     return pages;
+  }
+
+  /** Empty unless this store is an archive. */
+  public Optional<ArchiveInventory> inventory() {
+    return writes.retention.inventory();
   }
 
   /** The files of large bodies that applications are submitting. */
@@ -222,6 +238,11 @@ public final class TransactionStore implements AutoCloseable {
   /** Whether the log has the ID of a transaction, with or without its bytes. */
   public boolean isKnown(TxId id) throws StoreException {
     return reader.readBlocking(() -> records.known(id)).isPresent();
+  }
+
+  /** Returns those IDs that the log may have; all others are surely new. Does not block. */
+  public Set<TxId> maybeKnown(List<TxId> ids) {
+    return records.candidates(ids);
   }
 
   /** The sequence of a known ID, also if its record is damaged. */
@@ -349,12 +370,29 @@ public final class TransactionStore implements AutoCloseable {
     }
     Optional<List<Delivery>> newest =
         records.damage().found() == 0 ? recent.after(cursor, max) : Optional.empty();
-    if (newest.isPresent()) {
-      return newest.get();
-    }
+    return newest.isPresent()
+        ? newest.get()
+        : readDeliveries(cursor, prunedThrough, inventory().isPresent(), max);
+  }
+
+  /**
+   * The same for lists and exports, which get every stored body. A reader that follows the log
+   * would take a returned one for new if its first sequence is forgotten.
+   */
+  public List<Delivery> storedAfter(long cursor, long prunedThrough, int max)
+      throws StoreException {
+    return pruningMarks().ids() == 0
+        ? deliveriesAfter(cursor, prunedThrough, max)
+        : readDeliveries(cursor, prunedThrough, true, max);
+  }
+
+  private List<Delivery> readDeliveries(
+      long cursor, long prunedThrough, boolean listsOrphans, int max) throws StoreException {
     // The log also has transactions whose fsync is not complete.
     long last = lastSequence();
-    return reader.readBlocking(() -> records.deliveriesAfter(cursor, prunedThrough, max)).stream()
+    return reader
+        .readBlocking(() -> records.deliveriesAfter(cursor, prunedThrough, listsOrphans, max))
+        .stream()
         .filter(delivery -> delivery.sequence() <= last)
         .toList();
   }
@@ -379,6 +417,28 @@ public final class TransactionStore implements AutoCloseable {
    */
   public long firstSequence() {
     return files.deliveries.first();
+  }
+
+  /**
+   * The lowest sequence from which on a reader misses nothing through pruning. That is the {@link
+   * #firstSequence}, unless an archive has fetched all earlier transactions again.
+   */
+  public long completeFrom() {
+    long first = firstSequence();
+    return first > 1 && isRefilled() && gaps().blocking(0, first).isEmpty() ? 1 : first;
+  }
+
+  private boolean isRefilled() {
+    return switch (inventory().map(ArchiveInventory::pruned).orElse(LogMemory.Pruned.BODIES)) {
+      case NOTHING -> true;
+      case IDS -> hasFullHistory;
+      case BODIES -> false;
+    };
+  }
+
+  /** Sets whether another log has shown that this one has all that it has ever forgotten. */
+  public void setHasFullHistory(boolean isShown) {
+    hasFullHistory = isShown;
   }
 
   /** The gaps in the delivery order that pruning did not cause. */
@@ -409,11 +469,16 @@ public final class TransactionStore implements AutoCloseable {
   }
 
   /**
-   * Completes when all earlier bans survive a power cut; false if they were not written and last
-   * only until the node stops.
+   * Completes when all earlier bans and removals survive a power cut; false if they were not
+   * written and last only until the node stops.
    */
   public CompletableFuture<Boolean> bansWritten() {
     return writes.writer.written();
+  }
+
+  /** The same for retries and discards of dead letters. */
+  public CompletableFuture<Boolean> deadLettersWritten() {
+    return writes.writer.written().thenCompose(_ -> flush()).exceptionally(_ -> false);
   }
 
   /** Completes when all records and gaps so far survive a power cut. */

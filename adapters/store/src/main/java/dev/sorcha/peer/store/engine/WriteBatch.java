@@ -56,6 +56,7 @@ final class WriteBatch {
   private final OutboxState outbox;
   private final DiskSpaceMonitor diskSpace;
   private final long maxQueuedBytes;
+  private final boolean isArchive;
   private final Instant now;
   private final SequencedMap<TxId, LogRecord> records = new LinkedHashMap<>();
 
@@ -107,6 +108,7 @@ final class WriteBatch {
       OutboxState outbox,
       DiskSpaceMonitor diskSpace,
       long maxQueuedBytes,
+      boolean isArchive,
       InstantSource wallClock) {
     this.log = log;
     this.repair = repair;
@@ -116,6 +118,7 @@ final class WriteBatch {
     this.outbox = outbox;
     this.diskSpace = diskSpace;
     this.maxQueuedBytes = maxQueuedBytes;
+    this.isArchive = isArchive;
     this.now = Instant.ofEpochMilli(wallClock.millis());
     this.queuedBytes = outbox.bytes();
   }
@@ -215,10 +218,8 @@ final class WriteBatch {
     return repairing.contains(idOf(change));
   }
 
-  private Optional<Long> knownSequence(TxId id) throws IOException {
-    return maybeKnown.contains(id)
-        ? log.reads().known(id).map(LogReads.Known::sequence)
-        : Optional.empty();
+  private Optional<LogReads.Known> known(TxId id) throws IOException {
+    return maybeKnown.contains(id) ? log.reads().known(id) : Optional.empty();
   }
 
   private void reportAppended(Consumer<Input> sink) {
@@ -269,7 +270,16 @@ final class WriteBatch {
         null);
   }
 
-  private static LogRecord dated(LogRecord record, Change.OfBody change) {
+  /** A peer's transaction that an archive gets back keeps its date, so that it is never new. */
+  private LogRecord dated(LogRecord record, Change.OfBody change, Optional<LogReads.Known> pruned)
+      throws IOException {
+    if (pruned.isPresent() && !record.is(LogRecord.OWN)) {
+      Optional<LogRecord> first =
+          log.reads().headAt(pruned.get().sequence()).filter(it -> it.id().equals(record.id()));
+      if (first.isPresent()) {
+        return record.late(Optional.of(first.get().firstSeen().orElse(first.get().at())));
+      }
+    }
     Optional<Instant> firstSeen =
         change instanceof Change.Keep small
             ? small.firstSeen()
@@ -292,13 +302,18 @@ final class WriteBatch {
 
   /**
    * A known body is appended again if its bytes were pruned, and restored in place if they are
-   * damaged. It keeps its sequence and is not delivered again.
+   * damaged. It keeps its sequence and is not delivered again. Only an archive gives a pruned one a
+   * new sequence, because its readers must be able to get everything.
    */
   private void add(Change.OfBody change, LogRecord record, @Nullable Transaction body)
       throws IOException {
     TxId id = record.id();
     LogRecord here = records.get(id);
-    Optional<Long> sequence = here == null ? knownSequence(id) : Optional.of(here.sequence());
+    Optional<LogReads.Known> known = here == null ? known(id) : Optional.empty();
+    Optional<Long> earlier =
+        here == null ? known.map(LogReads.Known::sequence) : Optional.of(here.sequence());
+    Optional<LogReads.Known> pruned = known.filter(it -> isArchive && !it.hasBody());
+    Optional<Long> sequence = earlier.filter(_ -> pruned.isEmpty());
     if (sequence.isEmpty() && isFor(Change.Purpose.REPAIR, change)) {
       if (record.is(LogRecord.LARGE)) {
         answers.add(() -> new Input.SaveFailed(change, "it was pruned during its repair"));
@@ -320,9 +335,7 @@ final class WriteBatch {
       return;
     }
     LogRecord stored =
-        sequence
-            .map(record::returned)
-            .orElseGet(() -> dated(record, change))
+        (sequence.isPresent() ? record.returned(sequence.get()) : dated(record, change, pruned))
             .chargedTo(accountOf(change));
     if (!isStored) {
       records.put(id, stored);
@@ -337,7 +350,7 @@ final class WriteBatch {
     }
     isPromised |= record.is(LogRecord.OWN | LogRecord.LARGE);
     if (!record.is(LogRecord.OWN)) {
-      long laterRecords = sequence.isEmpty() ? 0 : log.reads().recordsAfter(sequence.get());
+      long laterRecords = earlier.isEmpty() ? 0 : log.reads().recordsAfter(earlier.get());
       answers.add(() -> kept(record, already, laterRecords));
     } else if (sequence.isEmpty()) {
       submitted.add(fresh.getLast());

@@ -109,6 +109,7 @@ final class WritePath {
                 files.outbox,
                 files.diskSpace,
                 config.maxQueuedBytes(),
+                retention.inventory().isPresent(),
                 wallClock);
     var groups =
         new GroupCommit(
@@ -147,6 +148,9 @@ final class WritePath {
             sink,
             config.sharesThread());
 
+    if (retention.inventory().isPresent()) {
+      OverdueSubmissions.renew(files, wallClock.instant());
+    }
     retention.load();
     repairs.start();
     if (files.outbox.isDirty() && !checkpointer.save(true)) {

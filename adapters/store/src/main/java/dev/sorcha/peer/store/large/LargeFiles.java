@@ -22,7 +22,7 @@ import java.util.TreeSet;
 /**
  * The bytes of large bodies, one file per body, in a folder beside the database. The number of its
  * stage names a file and is never reused. Only a repair replaces the file of a transaction. Only
- * the log assigns files to transactions (docs/adr/0020).
+ * the log assigns files to transactions (design/adr/0020).
  *
  * <p>The newest chunks are also in memory: peers and applications request most of them right after
  * their arrival. Reading and hashing them again took a fifth of the work for a body of 2 MiB. They

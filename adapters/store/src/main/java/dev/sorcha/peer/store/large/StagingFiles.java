@@ -85,6 +85,11 @@ public final class StagingFiles {
     return arriving.computeIfAbsent(id, _ -> next());
   }
 
+  /** The stage of an arriving body, if it has one. */
+  public synchronized Optional<Long> find(TxId id) {
+    return Optional.ofNullable(arriving.get(id));
+  }
+
   /** Writes a chunk of an open stage. */
   public void write(long stage, int index, Chunk chunk) throws IOException {
     files.write(stage, index, chunk);

@@ -77,6 +77,11 @@ public final class DatabaseLocation {
     return others(used, configured).stream().filter(it -> !isHeld(it)).toList();
   }
 
+  /** Whether the last start has found this database unused, and it still is. */
+  public boolean isUnused(Path queueFile) {
+    return unused(lastUsed(), lastUsed()).contains(placeOf(queueFile));
+  }
+
   /** Records a start. It must follow the opening of the database, and precede any submission. */
   public void record(Path used, Path configured) throws IOException {
     LocationFile now = file(used, others(used, configured));
@@ -123,7 +128,8 @@ public final class DatabaseLocation {
     }
   }
 
-  private static boolean holdsTransactions(Path queueFile) {
+  /** Whether a database at this place has any transaction, as far as its files show. */
+  public static boolean holdsTransactions(Path queueFile) {
     Path log = LogFiles.folderOf(queueFile);
     try {
       for (Path segment : DiskFiles.list(log, LogFiles.SEGMENT_NAME)) {

@@ -52,6 +52,7 @@ public final class LogReads implements AutoCloseable {
   private volatile NavigableMap<Long, LogPart> parts = new TreeMap<>();
 
   private final Damage damage = new Damage();
+  private final IdDirectory directory = new IdDirectory(damage);
 
   LogReads(Horizon horizon) {
     this.horizon = horizon;
@@ -68,6 +69,7 @@ public final class LogReads implements AutoCloseable {
     NavigableMap<Long, LogPart> changed = new TreeMap<>(parts);
     change.accept(changed);
     parts = changed;
+    directory.onChange(changed);
     changed.values().forEach(gone::remove);
     if (!gone.isEmpty()) {
       // Later readers see only the new parts.
@@ -96,11 +98,10 @@ public final class LogReads implements AutoCloseable {
 
   /** The newest record of a transaction; null if its ID is not stored. */
   private @Nullable LogCursor find(TxId id) throws IOException {
-    NavigableMap<Long, LogPart> all = parts;
-    for (LogPart part : all.descendingMap().values()) {
+    for (LogPart part : directory.partsFor(id)) {
       Optional<SegmentEntry> entry = part.find(id);
       if (entry.isPresent() && horizon.hasId(entry.get())) {
-        return new LogCursor(all, part, entry.get());
+        return new LogCursor(parts, part, entry.get());
       }
     }
     return null;
@@ -108,7 +109,7 @@ public final class LogReads implements AutoCloseable {
 
   /** Whether the log has a later record of the same transaction. Store thread only. */
   public boolean isSuperseded(SegmentEntry entry) throws IOException {
-    for (LogPart part : parts.descendingMap().values()) {
+    for (LogPart part : directory.partsFor(entry.id())) {
       Optional<SegmentEntry> newest = part.find(entry.id());
       if (newest.isPresent()) {
         return newest.get().position() > entry.position();
@@ -117,17 +118,13 @@ public final class LogReads implements AutoCloseable {
     return false;
   }
 
-  /**
-   * Returns those IDs that the log may have; all others are surely new. It asks one part at a time
-   * about all IDs, which keeps that part's filter in the processor's cache.
-   */
+  /** Returns those IDs that the log may have; all others are surely new. */
   public Set<TxId> candidates(List<TxId> ids) {
-    TxId[] all = ids.toArray(new TxId[0]);
-    Set<TxId> candidates = new HashSet<>();
-    for (LogPart part : parts.values()) {
-      part.addCandidates(all, candidates);
-    }
-    return candidates;
+    return directory.candidates(ids);
+  }
+
+  IdDirectory directory() {
+    return directory;
   }
 
   /** Looks up a transaction. */
@@ -234,24 +231,63 @@ public final class LogReads implements AutoCloseable {
   }
 
   /**
-   * The next deliveries in order. Those that are left out as damaged are in {@link #damage}.
+   * The next deliveries in order. Those that are left out as damaged are in {@link #damage}. A body
+   * that has returned is listed under its first sequence.
    *
    * @param prunedThrough includes pruned bodies up to this sequence
+   * @param listsOrphans whether a returned body whose first record is forgotten is listed under its
+   *     position
    */
-  public List<Delivery> deliveriesAfter(long cursor, long prunedThrough, int max)
-      throws IOException {
+  public List<Delivery> deliveriesAfter(
+      long cursor, long prunedThrough, boolean listsOrphans, int max) throws IOException {
     return locked(() -> {
       List<Delivery> found = new ArrayList<>();
+      Horizon.Marks marks = horizon.marks();
+      List<Segment> withReturned =
+          cursor < Math.max(marks.own(), marks.peers()) ? segmentsWithReturned() : List.of();
       for (LogCursor at = after(cursor); found.size() < max && at.next(); ) {
         SegmentEntry entry = at.entry();
         boolean counts =
             entry.position() <= prunedThrough ? horizon.hasId(entry) : horizon.hasBody(entry);
-        if (counts && !entry.is(LogRecord.RETURNED)) {
-          deliverable(at).ifPresent(head -> found.add(head.delivery()));
+        if (!entry.is(LogRecord.RETURNED)) {
+          if (counts || hasReturned(entry, withReturned)) {
+            deliverable(at).ifPresent(head -> found.add(head.delivery()));
+          }
+        } else if (listsOrphans && horizon.hasBody(entry)) {
+          deliverable(at)
+              .filter(head -> head.sequence() <= marks.ids())
+              .map(head ->
+                  new Delivery(
+                      head.position(), head.id(), head.sizeBytes(), head.at(), head.from()))
+              .ifPresent(found::add);
         }
       }
       return found;
     });
+  }
+
+  private List<Segment> segmentsWithReturned() {
+    List<Segment> segments = new ArrayList<>();
+    for (LogPart part : parts.values()) {
+      if (part instanceof Segment segment && segment.count() > segment.sums().ids()) {
+        segments.add(segment);
+      }
+    }
+    return segments;
+  }
+
+  /** Whether one of these segments has the body of a pruned record again. */
+  private boolean hasReturned(SegmentEntry first, List<Segment> segments) throws IOException {
+    for (Segment segment : segments) {
+      if (horizon.hasId(first)
+          && segment
+              .find(first.id())
+              .filter(it -> it.is(LogRecord.RETURNED) && horizon.hasBody(it))
+              .isPresent()) {
+        return known(first.id()).filter(it -> it.sequence() == first.position()).isPresent();
+      }
+    }
+    return false;
   }
 
   /** The next records whose IDs are stored, including pruned, damaged and returned ones. */

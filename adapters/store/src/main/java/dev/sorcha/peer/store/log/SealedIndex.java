@@ -202,6 +202,11 @@ public final class SealedIndex extends SegmentIndex {
     return true;
   }
 
+  /** The bit of a filter that a hash selects. */
+  private static long bit(long hashed, long[] filter) {
+    return Long.remainderUnsigned(hashed, filter.length * 64L);
+  }
+
   @Override
   Optional<SegmentEntry> find(TxId id) throws IOException {
     if (!mightContain(id)) {
@@ -216,10 +221,5 @@ public final class SealedIndex extends SegmentIndex {
       areSlotsChecked = true;
     }
     return found;
-  }
-
-  /** The bit of a filter that a hash selects. */
-  private static long bit(long hashed, long[] filter) {
-    return Long.remainderUnsigned(hashed, filter.length * 64L);
   }
 }

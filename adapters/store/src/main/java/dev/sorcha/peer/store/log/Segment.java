@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,6 +140,16 @@ public final class Segment implements LogPart {
   /** The entries from one number to another. */
   List<SegmentEntry> entries(int from, int to) throws IOException {
     return query(all -> all.range(Math.min(from, all.count()), Math.min(to, all.count())));
+  }
+
+  /** Visits the ID of every record. Unlike other reads, it fails if the index is damaged. */
+  void forEachId(Consumer<TxId> visitor) throws IOException {
+    SegmentIndex current = index;
+    for (int from = 0; from < current.count(); from += BLOCK) {
+      for (SegmentEntry entry : current.range(from, Math.min(current.count(), from + BLOCK))) {
+        visitor.accept(entry.id());
+      }
+    }
   }
 
   /** The number of a record within this segment. */

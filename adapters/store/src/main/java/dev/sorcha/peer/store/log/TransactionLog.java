@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All transactions in delivery order: the only copy of their bytes. The log consists of {@link
- * Segment segments}; the last one is open for new records (docs/adr/0005).
+ * Segment segments}; the last one is open for new records (design/adr/0005).
  *
  * <p>Only the store thread writes; {@link LogReads} serves all readers.
  */
@@ -186,6 +186,7 @@ public final class TransactionLog implements AutoCloseable {
         onFlush(segment);
       }
       last = records.getLast().position();
+      reads.directory().onAppend(records.size());
     } else if (flushes) {
       flush();
     }

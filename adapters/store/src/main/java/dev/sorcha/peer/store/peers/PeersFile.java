@@ -27,9 +27,9 @@ import tools.jackson.core.JacksonException;
  * The file {@code peers.db}: the peer table, its key, the first keys of bootstrap nodes,
  * reputations and bans.
  *
- * <p>An operator's ban has an fsync, because the operator waits for it. The node can learn
- * everything else again. So other changes are committed without an fsync, failed ones are dropped,
- * unreadable rows are skipped, and a damaged file is replaced at the start.
+ * <p>Bans and removals have an fsync if an operator waits for them. The node can learn everything
+ * else again. So other changes are committed without an fsync, failed ones are dropped, unreadable
+ * rows are skipped, and a damaged file is replaced at the start.
  */
 public final class PeersFile {
 
@@ -87,13 +87,18 @@ public final class PeersFile {
 
   public static void save(BestEffortFile file, Change.OfPeers change) {
     boolean flushes =
-        change instanceof Change.Reputations changed && ReputationRows.isAwaited(changed);
+        change instanceof Change.Forget
+            || (change instanceof Change.Reputations changed && ReputationRows.isAwaited(changed));
     file.commit(flushes, on -> write(on, change));
   }
 
   private static void write(Connection on, Change.OfPeers change) throws SQLException {
     switch (change) {
       case Change.Peers(var gone, var put) -> PeerRows.save(on, gone, put);
+      case Change.Forget(var peer) -> {
+        PeerRows.save(on, List.of(peer), List.of());
+        Sql.update(on, "DELETE FROM bootstrap_pins WHERE peer_id = ?", peer.hex());
+      }
       case Change.Reputations changed -> ReputationRows.save(on, changed);
       case Change.TableKey(var key) ->
           Sql.update(on, "INSERT OR REPLACE INTO table_key (id, secret) VALUES (1, ?)", key);

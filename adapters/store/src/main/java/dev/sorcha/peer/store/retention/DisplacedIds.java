@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -134,7 +135,7 @@ public final class DisplacedIds {
     List<TxId> all = ids.toList();
     Set<TxId> known = new HashSet<>(all);
     file.query(on -> unknown(on, all)).forEach(known::remove);
-    return known;
+    return Collections.unmodifiableSet(known);
   }
 
   /** Returns those IDs that the table does not have. */

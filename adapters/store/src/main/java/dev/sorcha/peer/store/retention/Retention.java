@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,9 @@ public final class Retention {
   private final LowDiskPruning relief;
   private final DisplacedIds displaced;
 
+  /** Present in an archive, which only a restart can make of a store. */
+  private final Optional<ArchiveInventory> inventory;
+
   /** Later records may have idempotency keys that the database lacks. No limit passes them. */
   private final LongSupplier recordedThrough;
 
@@ -158,6 +162,10 @@ public final class Retention {
     this.relief = new LowDiskPruning(transactions, outbox, stages, diskSpace, nanos);
     this.displaced = new DisplacedIds(file);
     this.limits = new Limits(config.peers(), config.own());
+    this.inventory =
+        limits.isArchive()
+            ? Optional.of(new ArchiveInventory(transactions, deliveries))
+            : Optional.empty();
   }
 
   /** Sums what the log has, and exempts pending transactions behind the marks. */
@@ -181,6 +189,9 @@ public final class Retention {
         } else {
           load(new LogCursor(part.getValue(), part.getKey() - 1));
         }
+      }
+      if (inventory.isPresent()) {
+        inventory.get().start();
       }
     } catch (IOException e) {
       throw StoreException.unreadable("the log", e);
@@ -276,6 +287,11 @@ public final class Retention {
     mayForgetIds = true;
   }
 
+  /** Empty unless this store is an archive. Any thread. */
+  public Optional<ArchiveInventory> inventory() {
+    return inventory;
+  }
+
   public RetentionAges ages() {
     return ages;
   }
@@ -350,7 +366,8 @@ public final class Retention {
       horizon.exempted(id).filter(entry -> !horizon.marks().hasBody(entry)).ifPresent(pruned::add);
     }
     try {
-      suspend(pruned).forEach(sink);
+      // An archive has given each of them a later record, which its subscribers get.
+      suspend(inventory.isPresent() ? List.of() : pruned).forEach(sink);
     } catch (StoreException e) {
       // Their cursors are refused all the same.
       log.error("cannot suspend subscribers: {}; check the disk", e.toString());
@@ -400,6 +417,9 @@ public final class Retention {
   }
 
   private void step() throws IOException, StoreException {
+    if (inventory.isPresent()) {
+      isBusy = inventory.get().step();
+    }
     Limits keep = limits;
     if (keep.isArchive()) {
       return;
@@ -556,7 +576,7 @@ public final class Retention {
       file.commit(true, on -> gaps.addAll(SubscriberRows.suspend(on, through)));
       file.query(this::countSuspended);
     }
-    return gaps;
+    return Collections.unmodifiableList(gaps);
   }
 
   /**

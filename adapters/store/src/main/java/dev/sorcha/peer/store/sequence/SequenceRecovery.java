@@ -1,6 +1,7 @@
 package dev.sorcha.peer.store.sequence;
 
 import dev.sorcha.peer.base.facts.Gap;
+import dev.sorcha.peer.base.facts.KnownGaps;
 import dev.sorcha.peer.store.delivery.CursorGuard;
 import dev.sorcha.peer.store.delivery.DeliveryRange;
 import dev.sorcha.peer.store.delivery.Gaps;
@@ -82,6 +83,9 @@ public final class SequenceRecovery {
       // The next start would no longer see that the mark was missing.
       mark.beginHistory(before);
     }
+    for (KnownGaps.Entry recorded : gaps.known().all()) {
+      closeIfReturned(recorded.gap());
+    }
     long lastDelivery = log.reads().lastDelivery();
     if (isFork || (state == SequenceMark.State.RESTORED && lastDelivery < mark.last())) {
       gaps.add(Math.max(lastDelivery, deliveries.first() - 1), before, Gap.Cause.RESTORED);
@@ -97,6 +101,32 @@ public final class SequenceRecovery {
     }
     log.skipThrough(before);
     return isLoss ? before : 0;
+  }
+
+  /** A database that is put back has records where the one in its place had a gap. */
+  private void closeIfReturned(Gap gap) throws IOException {
+    if ((gap.cause() != Gap.Cause.LOST && gap.cause() != Gap.Cause.RESTORED)
+        || log.reads().deliveriesAfter(gap.after(), 0, false, 1).stream()
+            .noneMatch(first -> first.sequence() <= gap.through())) {
+      return;
+    }
+    long after = gap.after();
+    long through = after;
+    for (LogCursor at = log.reads().after(after);
+        at.next() && at.entry().position() <= gap.through(); ) {
+      if (at.entry().position() > through + 1) {
+        remove(after, through, gap.cause());
+        after = at.entry().position() - 1;
+      }
+      through = at.entry().position();
+    }
+    remove(after, through, gap.cause());
+  }
+
+  private void remove(long after, long through, Gap.Cause cause) {
+    if (through > after) {
+      gaps.remove(after, through, cause);
+    }
   }
 
   private static long afterEveryHistory(long known, Instant now) {

@@ -1,6 +1,12 @@
 package dev.sorcha.peer.store.sql;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.sorcha.peer.store.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -407,6 +413,28 @@ public record Schema(String content, int applicationId, int before, List<String>
     int found = (int) Sql.number(connection, "PRAGMA application_id");
     long version = Sql.number(connection, "PRAGMA user_version");
     boolean empty = Sql.number(connection, "SELECT count(*) FROM sqlite_schema") == 0;
+    check(file, found, version, empty);
+  }
+
+  /**
+   * The same by the file's header alone, which needs no lock and creates no file. It lacks what
+   * only the write-ahead log has. A file that is missing or has no such header passes.
+   */
+  public void checkHeader(Path file) throws IOException, StoreException {
+    if (!Files.isRegularFile(file)) {
+      return;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      // https://www.sqlite.org/fileformat.html#the_database_header
+      byte[] header = in.readNBytes(100);
+      if (header.length == 100 && new String(header, US_ASCII).startsWith("SQLite format 3")) {
+        ByteBuffer fields = ByteBuffer.wrap(header);
+        check(file, fields.getInt(68), fields.getInt(60), fields.getInt(40) == 0);
+      }
+    }
+  }
+
+  private void check(Path file, int found, long version, boolean empty) throws StoreException {
     if (empty && found == 0 && version == 0) {
       return; // A new file, or one from an interrupted first start (crash point C18).
     }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.store.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.base.facts.ShareOwner;
+import dev.sorcha.peer.base.facts.SubscriberVerdict;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.Delivery;
@@ -50,12 +51,6 @@ final class RejectionRowsTest {
       assertThat(add(open, 3, 1, Cause.SET_ASIDE)).as("one that is kept already").isTrue();
 
       assertThat(open.store.rejections().discard("shop", List.of(1L, 50L)).join()).isEqualTo(1);
-      assertThat(add(open, 99, 1, Cause.GAVE_UP)).as("beyond its share of the limit").isFalse();
-      open.subscribe("billing", 0).join();
-      Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);
-      assertThat(open.store.rejections().add(other, List.of(), Cause.GAVE_UP).join())
-          .as("of another subscriber")
-          .isTrue();
       assertThat(add(open, 99, 1, Cause.SET_ASIDE)).isTrue();
     }
   }
@@ -176,68 +171,6 @@ final class RejectionRowsTest {
   }
 
   @Test
-  void deliberateVerdictsOfAllSubscribersLeaveHalfOfTheRoomForFailures() throws Exception {
-    try (OpenStore open = OpenStore.in(folder)) {
-      open.subscribe("shop", 0).join();
-      open.subscribe("billing", 0).join();
-      add(open, 1, RejectionRows.MAX_BYTES / 2, Cause.DELIBERATE);
-      Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);
-
-      assertThat(open.store.rejections().add(other, List.of(), Cause.DELIBERATE).join()).isFalse();
-      assertThat(add(open, 2, 1, Cause.GAVE_UP)).isTrue();
-    }
-  }
-
-  @Test
-  void overflowOfUnstatedVerdictsIsLimitedAndTakesNoRoomFromFailures() throws Exception {
-    int half = RejectionRows.MAX_BYTES / 2;
-    try (OpenStore open = OpenStore.in(folder)) {
-      var rejections = open.store.rejections();
-      List.of("shop", "billing", "audit").forEach(it -> open.subscribe(it, 0).join());
-      Rejection second = rejection("billing", 1, new TxId(0, 1, 0, 0), half);
-      Rejection third = rejection("audit", 1, new TxId(0, 2, 0, 0), 1);
-
-      assertThat(add(open, 1, half, Cause.UNSTATED)).isTrue();
-      assertThat(add(open, 2, 1, Cause.UNSTATED)).as("beyond its own half").isFalse();
-      assertThat(rejections.add(second, List.of(), Cause.UNSTATED).join()).isTrue();
-      assertThat(rejections.add(second, List.of(), Cause.UNSTATED).join()).as("again").isTrue();
-      assertThat(rejections.add(third, List.of(), Cause.UNSTATED).join()).isFalse();
-
-      assertThat(rejections.add(third, List.of(), Cause.GAVE_UP).join()).isTrue();
-      assertThat(rejections.failures()).containsOnlyKeys("audit");
-    }
-  }
-
-  @Test
-  void failureBecomesADeliberateVerdictOnlyThroughARetry() throws Exception {
-    try (OpenStore open = OpenStore.in(folder)) {
-      open.subscribe("shop", 0).join();
-      add(open, 1, 1, Cause.SET_ASIDE);
-      add(open, 1, 1, Cause.DELIBERATE);
-      assertThat(open.store.rejections().failures()).isEqualTo(Map.of("shop", 1));
-
-      open.store.rejections().retry("shop", List.of()).join();
-      add(open, 1, 1, Cause.DELIBERATE);
-      assertThat(open.store.rejections().failures()).isEmpty();
-    }
-  }
-
-  @Test
-  void validatorOfAnotherApplicationKeepsItsShareOfVerdicts() throws Exception {
-    try (OpenStore open = OpenStore.in(folder)) {
-      open.subscribe("shop", 0).join();
-      open.subscribe("audit", 0).join();
-      open.store.subscribers().open(new ShareOwner("erp", false), "billing", 0, 0, "").join();
-      add(open, 1, RejectionRows.MAX_BYTES / 2, Cause.DELIBERATE);
-      Rejection same = rejection("audit", 1, new TxId(0, 1, 0, 0), 1);
-      Rejection other = rejection("billing", 1, new TxId(0, 1, 0, 0), 1);
-
-      assertThat(open.store.rejections().add(same, List.of(), Cause.DELIBERATE).join()).isFalse();
-      assertThat(open.store.rejections().add(other, List.of(), Cause.DELIBERATE).join()).isTrue();
-    }
-  }
-
-  @Test
   void skipsHaveALimitedReserveBeyondAllShares() throws Exception {
     try (OpenStore open = OpenStore.in(folder)) {
       open.subscribe("shop", 0).join();
@@ -277,6 +210,8 @@ final class RejectionRowsTest {
       RejectionRows.withdraw(on, "skipped", id);
 
       assertThat(RejectionRows.counts(on, false)).containsOnlyKeys("skipped");
+      assertThat(RejectionRows.verdicts(on, id))
+          .containsExactly(new SubscriberVerdict("skipped", false, "skipped", 0));
     }
   }
 }

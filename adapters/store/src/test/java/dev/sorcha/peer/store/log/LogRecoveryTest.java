@@ -73,7 +73,7 @@ final class LogRecoveryTest {
     // Otherwise the table of contents would say where the records are.
     SegmentToc.of(file()).delete();
     try (TransactionLog log = open()) {
-      return log.reads().deliveriesAfter(0, 0, 10).stream().map(Delivery::sequence).toList();
+      return log.reads().deliveriesAfter(0, 0, false, 10).stream().map(Delivery::sequence).toList();
     }
   }
 
@@ -126,7 +126,7 @@ final class LogRecoveryTest {
       bytes[SECOND_BEGINS] ^= 1;
       Files.write(file(), bytes);
 
-      assertThat(log.reads().deliveriesAfter(1, 0, 1)).containsExactly(THIRD.delivery());
+      assertThat(log.reads().deliveriesAfter(1, 0, false, 1)).containsExactly(THIRD.delivery());
     }
   }
 

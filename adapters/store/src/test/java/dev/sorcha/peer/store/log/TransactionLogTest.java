@@ -11,6 +11,7 @@ import dev.sorcha.peer.store.Delivery;
 import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.retention.Compaction;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,13 +107,13 @@ final class TransactionLogTest {
       assertThat(files()).hasSize(4);
       assertThat(intact(log, 100)).isEqualTo(100);
       assertThat(log.reads().known(transaction(101).id())).isEmpty();
-      List<Delivery> deliveries = log.reads().deliveriesAfter(28, 0, 50);
+      List<Delivery> deliveries = log.reads().deliveriesAfter(28, 0, false, 50);
       assertThat(deliveries).hasSize(50);
       assertThat(deliveries.getFirst())
           .isEqualTo(record(29, transaction(29)).delivery())
-          .isEqualTo(log.reads().deliveriesAfter(28, 0, 1).getFirst());
+          .isEqualTo(log.reads().deliveriesAfter(28, 0, false, 1).getFirst());
       assertThat(deliveries.getLast().sequence()).isEqualTo(78);
-      assertThat(log.reads().deliveriesAfter(Long.MAX_VALUE, 0, 50)).isEmpty();
+      assertThat(log.reads().deliveriesAfter(Long.MAX_VALUE, 0, false, 50)).isEmpty();
       assertThat(log.reads().newest(70, _ -> true))
           .containsExactlyElementsOf(
               IntStream.rangeClosed(31, 100)
@@ -220,7 +221,7 @@ final class TransactionLogTest {
         Files.write(file, damaged);
         try (TransactionLog log = open()) {
           assertThat(intact(log, 40)).isGreaterThanOrEqualTo(39);
-          assertThat(log.reads().deliveriesAfter(0, 0, 100)).hasSizeGreaterThanOrEqualTo(39);
+          assertThat(log.reads().deliveriesAfter(0, 0, false, 100)).hasSizeGreaterThanOrEqualTo(39);
         }
         Files.write(file, sound);
       }
@@ -241,7 +242,7 @@ final class TransactionLogTest {
       damaged[at] ^= (byte) (1 << at % 8);
       Files.write(file, damaged);
       try (TransactionLog log = open()) {
-        assertThat(log.reads().deliveriesAfter(0, 0, 100)).as("byte %d", at).hasSize(40);
+        assertThat(log.reads().deliveriesAfter(0, 0, false, 100)).as("byte %d", at).hasSize(40);
         assertThat(intact(log, 40)).as("byte %d", at).isEqualTo(40);
       }
     }
@@ -372,6 +373,96 @@ final class TransactionLogTest {
     }
     try (TransactionLog log = open()) {
       assertThat(log.reads().candidates(ids)).containsAll(ids.subList(0, 100));
+    }
+  }
+
+  /** The number of parts that the look-up of an unknown ID asks, on average. */
+  private static double partsAsked(TransactionLog log) {
+    return IntStream.rangeClosed(-1000, -1)
+        .map(seed -> log.reads().directory().partsFor(transaction(seed).id()).size())
+        .average()
+        .orElseThrow();
+  }
+
+  private static List<TxId> ids(int through) {
+    return IntStream.rangeClosed(1, through).mapToObj(i -> transaction(i).id()).toList();
+  }
+
+  @Test
+  void newIdIsLookedUpWithoutAskingEverySegment() throws Exception {
+    try (TransactionLog log = open()) {
+      fill(log, 1, 900);
+
+      assertThat(log.reads().parts()).hasSize(30);
+      assertThat(partsAsked(log)).isLessThan(2);
+      assertThat(intact(log, 900)).isEqualTo(900);
+      assertThat(log.reads().candidates(ids(900))).hasSize(900);
+    }
+  }
+
+  @Test
+  void afterStartEveryIdIsFoundWhileAppendsFillTheFiltersAgain() throws Exception {
+    try (TransactionLog log = open()) {
+      fill(log, 1, 300);
+    }
+    try (TransactionLog log = open()) {
+      assertThat(partsAsked(log)).isEqualTo(10);
+      for (int last = 300; last < 500; last += 10) {
+        assertThat(log.reads().candidates(ids(last))).hasSize(last);
+        fill(log, last + 1, last + 10);
+      }
+
+      assertThat(partsAsked(log)).isLessThan(2);
+      assertThat(intact(log, 500)).isEqualTo(500);
+    }
+  }
+
+  @Test
+  void sealedSegmentThatStartOpensAgainIsAskedForItsLaterRecords() throws Exception {
+    try (TransactionLog log = open()) {
+      fill(log, 1, 5);
+      log.complete();
+    }
+    try (TransactionLog log = open()) {
+      fill(log, 6, 25);
+
+      assertThat(log.reads().parts()).hasSize(1);
+      assertThat(intact(log, 25)).isEqualTo(25);
+    }
+  }
+
+  @Test
+  void segmentThatReplacesAnotherIsAskedForIdsThatTheOtherLacked() throws Exception {
+    Transaction other = transaction(5000);
+    try (TransactionLog log = open()) {
+      fill(log, 1, 100);
+      Segment replacement =
+          SegmentFactory.write(
+              folder.resolve(LogFiles.segmentName(1)),
+              1,
+              log.reads().damage(),
+              draft ->
+                  draft.append(
+                      List.of(record(1, other)), false, ByteBuffer.allocate(4096), () -> {}));
+      log.reads().change(parts -> parts.put(1L, replacement));
+
+      assertThat(log.reads().known(other.id())).isPresent();
+      fill(log, 101, 200);
+      assertThat(partsAsked(log)).isLessThan(2);
+      assertThat(log.reads().known(other.id())).isPresent();
+    }
+  }
+
+  @Test
+  void afterRebuildOfAnIndexEverySegmentIsAskedUntilItsIdsAreReadAgain() throws Exception {
+    try (TransactionLog log = open()) {
+      fill(log, 1, 300);
+      log.reads().damage().onFileRebuilt();
+
+      assertThat(partsAsked(log)).isEqualTo(10);
+      fill(log, 301, 500);
+      assertThat(partsAsked(log)).isLessThan(2);
+      assertThat(intact(log, 500)).isEqualTo(500);
     }
   }
 

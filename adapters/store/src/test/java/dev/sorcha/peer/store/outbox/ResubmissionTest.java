@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.StoredState;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.Transaction;
+import dev.sorcha.peer.store.Delivery;
 import dev.sorcha.peer.store.StoreConfig;
 import dev.sorcha.peer.store.engine.OpenStore;
 import java.nio.file.Path;
@@ -19,6 +20,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bytes that are submitted or received when the store already knows their ID. */
 final class ResubmissionTest {
@@ -111,6 +114,22 @@ final class ResubmissionTest {
           .extracting(StoredState.OutboxRow::sequence)
           .containsExactly(1L);
       assertThat(open.store.find(ONE.id())).contains(ONE);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void returnedBytesAreListedUnderTheirFirstSequence(boolean isSubmitted) throws Exception {
+    try (OpenStore open = OpenStore.in(folder, SMALL)) {
+      open.keep(ONE, ALICE);
+      prune(open);
+
+      var _ = open.answerTo(isSubmitted ? new Change.Accept(ONE) : new Change.Keep(ONE, ALICE));
+
+      assertThat(open.store.deliveriesAfter(0, 100))
+          .filteredOn(it -> it.id().equals(ONE.id()))
+          .extracting(Delivery::sequence)
+          .containsExactly(1L);
     }
   }
 

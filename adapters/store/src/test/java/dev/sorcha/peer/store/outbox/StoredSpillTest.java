@@ -18,6 +18,8 @@ import dev.sorcha.peer.core.boundary.StoredState.OutboxRow;
 import dev.sorcha.peer.core.model.NetGroup;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.store.Delivery;
+import dev.sorcha.peer.store.RetentionLimits;
 import dev.sorcha.peer.store.StoreConfig;
 import dev.sorcha.peer.store.engine.OpenStore;
 import dev.sorcha.peer.store.engine.TransactionStore;
@@ -199,6 +201,37 @@ final class StoredSpillTest {
       assertThat(open.store.find(ids(rows)))
           .extracting(Transaction::id)
           .isEqualTo(ids(rows.subList(5, 20)));
+    }
+  }
+
+  @Test
+  void archiveKeepsASpillThatWasDueToBePruned() throws Exception {
+    StoreConfig small = OpenStore.bounded(1_000, 10).withMaxSegmentBytes(500);
+    StoreConfig archive =
+        StoreConfig.DEFAULT.withOwn(RetentionLimits.ALL).withPeers(RetentionLimits.ALL);
+    List<OutboxRow> rows;
+    try (OpenStore open = OpenStore.in(folder, small)) {
+      rows = accept(open, 0, 20, NOBODY);
+      defer(open, rows);
+      for (int i = 0; i < 30; i++) {
+        open.keep(transaction(("a" + i).repeat(50)), ALICE);
+      }
+      await().atMost(SOON).until(() -> open.store.firstSequence() > 30);
+    }
+    OpenStore.in(folder, archive).close();
+    try (OpenStore open = OpenStore.in(folder, archive)) {
+      List<OutboxRow> taken = ask(open, new Change.TakeOldest(2, NOBODY, 100));
+      assertThat(ids(taken)).isEqualTo(ids(rows));
+      taken.forEach(row -> open.store.save(new Change.Release(row.id())));
+      open.settle();
+    }
+    try (OpenStore open = OpenStore.in(folder, archive)) {
+      assertThat(open.storedState().outbox()).isEmpty();
+      assertThat(open.store.find(ids(rows))).hasSize(20);
+      assertThat(open.store.deliveriesAfter(0, 100))
+          .extracting(Delivery::id)
+          .doesNotHaveDuplicates()
+          .containsAll(ids(rows));
     }
   }
 

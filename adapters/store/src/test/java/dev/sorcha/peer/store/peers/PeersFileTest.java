@@ -157,9 +157,25 @@ final class PeersFileTest {
       PeersFile.save(peers, put(heardOf(1)));
       assertThat(OpenStore.ask(writer, "PRAGMA synchronous")).isEqualTo("1");
 
+      PeersFile.save(peers, new Change.Forget(id(1)));
+      assertThat(OpenStore.ask(writer, "PRAGMA synchronous")).isEqualTo("2");
+
+      PeersFile.save(peers, put(heardOf(1)));
       PeersFile.save(peers, new Change.Reputations(List.of(id(1)), List.of()));
       assertThat(OpenStore.ask(writer, "PRAGMA synchronous")).isEqualTo("2");
     }
+  }
+
+  @Test
+  void forgottenPeerLosesItsRowAndItsPin() throws Exception {
+    save(
+        put(heardOf(1)),
+        new Change.Pin(new PeerAddress("a", 1), id(1)),
+        new Change.Pin(new PeerAddress("b", 1), id(2)),
+        new Change.Forget(id(1)));
+
+    assertThat(stored().peers()).isEmpty();
+    assertThat(stored().pins()).extracting(it -> it.address().host()).containsExactly("b");
   }
 
   @Test

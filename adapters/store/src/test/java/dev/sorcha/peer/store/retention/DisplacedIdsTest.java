@@ -196,8 +196,7 @@ final class DisplacedIdsTest {
     CompletableFuture<Input> found = new CompletableFuture<>();
     open.store
         .pages()
-        .findMissing(
-            new Effect.FindMissing(ALICE, new LookupFor.Page(1), ids), false, found::complete);
+        .findMissing(new Effect.FindMissing(ALICE, new LookupFor.Page(1), ids), found::complete);
     return (Input.MissingFound) found.join();
   }
 

@@ -137,12 +137,6 @@ public final class EventLines {
       case NodeEvent.DeadLetterRetried(var id) -> info(TRANSACTION, "dead-letter-retried").tx(id);
       case NodeEvent.DeadLetterDiscarded(var id, var reason) ->
           warn(TRANSACTION, "dead-letter-discarded").tx(id).reason(reason);
-      case NodeEvent.Rejected(var id, var subscriber, var reason, var stopped) ->
-          info(TRANSACTION, "transaction-rejected")
-              .tx(id)
-              .with("subscriber", subscriber)
-              .reason(reason)
-              .with("stopped", stopped);
       case NodeEvent.SubscriberSuspended(var subscriber, var after, var through) ->
           warn(STATE, "subscriber-suspended")
               .with("subscriber", subscriber)

@@ -5,6 +5,7 @@ import dev.sorcha.peer.telemetry.metrics.EventLine.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,6 @@ public final class EventThinner {
     inCustody = 0;
     bytes = 0;
     windowEnds = now.plus(WINDOW);
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 }

@@ -19,6 +19,7 @@ import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.health.Facts;
 import dev.sorcha.peer.core.health.HealthVerdict;
 import dev.sorcha.peer.core.health.OpenLosses;
+import dev.sorcha.peer.core.health.ValidationFacts;
 import dev.sorcha.peer.core.model.PeerAddress;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -60,6 +61,7 @@ public final class Metrics implements AutoCloseable {
   private final StatusGauges gauges;
   private final HealthGauges health = new HealthGauges(registry);
   private final MessageMeters messages = new MessageMeters(registry);
+  private final ValidationMeters validation = new ValidationMeters(registry);
   private final PeerCounters peers;
   private final Map<Offence, Counter> offences;
   private final Map<Limit, Counter> limits;
@@ -203,6 +205,7 @@ public final class Metrics implements AutoCloseable {
         (long) accepted.count(),
         arrivals.arrived(),
         events.counted(NodeEvent.InCustody.class),
+        events.counted(NodeEvent.DeadLetterDiscarded.class),
         arrivals.lastArrived(),
         arrivals.timed(),
         arrivals.quantileSeconds(0.5),
@@ -273,6 +276,11 @@ public final class Metrics implements AutoCloseable {
     messages.watch(counts);
   }
 
+  /** Sets the source of the validator's figures. */
+  public void watchValidation(Supplier<ValidationFacts> facts) {
+    validation.watch(facts);
+  }
+
   /** Takes the results of a health check. Any thread. */
   public void onHealthChecked(HealthVerdict verdict, OpenLosses losses, List<Facts.Unread> unread) {
     health.update(verdict, losses, unread);
@@ -331,18 +339,23 @@ public final class Metrics implements AutoCloseable {
         }
       }
       case Input.Appended(var ids) -> ids.forEach(arrivals::accepted);
-      case Input.Judged judged -> transactions.judged(judged.accepted());
       case Input.Question _, Input.OfStore _, Input.Answered _, Input.Offended _ -> {}
       case Input.BytesRead _,
           Input.LineMeasured _,
           Input.StorageChanged _,
+          Input.ValidatorChanged _,
+          Input.InvalidRetried _,
           Input.IndexingChanged _,
           Input.LineBusy _,
           Input.SendQueueAdvanced _,
           Input.SummaryMade _,
           Input.OfRelay _ -> {}
       case Input.ChunkLeft _, Input.Served _, Input.TimerFired _, Input.NetworkChanged _ -> {}
-      case Input.Vouched _, Input.Excluded _, Input.StatementsKnown _, Input.OfHistory _ -> {}
+      case Input.Vouched _,
+          Input.Revoked _,
+          Input.Excluded _,
+          Input.StatementsKnown _,
+          Input.OfHistory _ -> {}
       case Input.Reconfigured _, Input.BatchEnded _, Input.Stopping _ -> {}
     }
     boolean announced = false;
@@ -432,7 +445,7 @@ public final class Metrics implements AutoCloseable {
       case NodeEvent.Banned _, NodeEvent.BannedByOperator _, NodeEvent.StorageFailed _ -> {}
       case NodeEvent.BreakerOpened _, NodeEvent.PeerRemoved _, NodeEvent.PeerSuspected _ -> {}
       case NodeEvent.AddressChanged _, NodeEvent.TransferBegun _, NodeEvent.TransferMoved _ -> {}
-      case NodeEvent.TransferEnded _, NodeEvent.TransferFailed _, NodeEvent.Rejected _ -> {}
+      case NodeEvent.TransferEnded _, NodeEvent.TransferFailed _ -> {}
       case NodeEvent.DialFailed _, NodeEvent.DeadLettersFull _ -> {}
       case NodeEvent.SubscriberSuspended _, NodeEvent.Draining _, NodeEvent.Drained _ -> {}
       case NodeEvent.Unbanned _, NodeEvent.PeerUp _, NodeEvent.PeerDown _ -> {}

@@ -60,8 +60,6 @@ final class TransactionMeters {
   private final Counter told;
   private final Counter heard;
   private final Counter tellingBytes;
-  private final Counter acceptedVerdicts;
-  private final Counter rejections;
 
   /**
    * @param nanos monotonic clock in nanoseconds
@@ -88,18 +86,6 @@ final class TransactionMeters {
     this.heard = notifications(meters, "received");
     this.tellingBytes =
         meters.counter("gossip.notification.bytes", "Estimated bytes of announcements");
-    this.acceptedVerdicts = verdicts(meters, "accepted");
-    this.rejections = verdicts(meters, "rejected");
-  }
-
-  private static Counter verdicts(Meters meters, String verdict) {
-    return meters.counter(
-        "transactions.judged", "verdict", verdict, "Verdicts of local subscribers");
-  }
-
-  /** A subscriber sent a verdict. */
-  void judged(boolean accepted) {
-    (accepted ? acceptedVerdicts : rejections).increment();
   }
 
   private static Counter notifications(Meters meters, String direction) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Derives the IDs of traces and spans, so that spans of many nodes join without a field in peer
- * messages (docs/adr/0033). The trace ID comes from the transaction, and the ID of a node's main
+ * messages (design/adr/0033). The trace ID comes from the transaction, and the ID of a node's main
  * span from the transaction and the node. For one thread at a time.
  */
 final class DerivedIds implements IdGenerator {

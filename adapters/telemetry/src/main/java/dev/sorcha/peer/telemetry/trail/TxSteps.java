@@ -86,6 +86,8 @@ public final class TxSteps {
           saved(change, id -> new TxStep.NotSaved(id, "storage_failed"));
       case Input.SaveRefused(var change, var code, var detail) ->
           saved(change, id -> new TxStep.NotSaved(id, word(code)));
+      case Input.Dropped(var id, _, var rejection) when rejection.isPresent() ->
+          steps.add(new TxStep.NotSaved(id, word(Report.Refusal.INVALID)));
       case Input.FrameArrived(var link, var frame, var ours) ->
           Optional.ofNullable(links.get(link)).ifPresent(peer -> arrived(peer, frame));
       case Input.Received(var from, var request, var replyTo) -> asked(from.id(), request);
@@ -112,8 +114,8 @@ public final class TxSteps {
       case Frame.NotFound(var ids) -> each(ids, id -> notFound(id, peer));
       case Frame.Stored(var ids, var held) ->
           each(ids, id -> new TxStep.Exchanged(id, What.CUSTODY, peer, ""));
-      case Frame.Declined(var ids, var reason) ->
-          each(ids, id -> new TxStep.Exchanged(id, What.DECLINED, peer, reason.words()));
+      case Frame.Declined(var ids, var reason, var detail) ->
+          each(ids, id -> new TxStep.Exchanged(id, What.DECLINED, peer, reason.words(detail)));
       default -> {}
     }
   }

@@ -45,7 +45,7 @@ final class MetricsPageTest {
 
   @Test
   void threatsPageNamesEveryBoundedResource() throws Exception {
-    String threats = Files.readString(Checkout.file("docs/internals/threats.md"));
+    String threats = Files.readString(Checkout.file("design/threats.md"));
 
     assertThat(MetricReference.rows())
         .filteredOn(row -> row.name().equals("resource_limit"))

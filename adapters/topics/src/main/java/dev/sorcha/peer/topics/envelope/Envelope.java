@@ -14,15 +14,13 @@ import dev.sorcha.peer.wire.envelope.v1.Publication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * A transaction with messages of one topic, parsed but not necessarily verified:
+ * A transaction with messages of one topic, well-formed but not necessarily verified:
  *
  * <pre>
  *   prefix (8 bytes)  length (4 bytes, big-endian)  EnvelopeBody (so many bytes)  signature
@@ -43,38 +41,24 @@ public final class Envelope {
   /** An upper bound for everything but the batches. */
   public static final int MAX_OVERHEAD_BYTES = 2 * MAX_KEY_BYTES + 360;
 
-  /** The limit for the fields of an envelope, and so for the objects that parsing creates. */
-  private static final int MAX_FIELDS =
-      3 * TopicLimits.MAX_MESSAGES * (TopicLimits.MAX_HEADERS + 3);
-
   private final byte[] bytes;
   private final int signedBytes;
   private final IntFunction<TxId> hashOfFirst;
   private final String network;
   private final ByteString publicKey;
   private final EnvelopeHeader header;
-  private final List<MessageBatch> batches;
-  private final int count;
+  private final EnvelopeLayout layout;
 
   private Envelope(
-      byte[] bytes, int signedBytes, IntFunction<TxId> hashOfFirst, EnvelopeBody body) {
+      byte[] bytes, int signedBytes, IntFunction<TxId> hashOfFirst, EnvelopeLayout layout) {
     this.hashOfFirst = hashOfFirst;
     this.bytes = bytes;
     this.signedBytes = signedBytes;
-    this.network = body.getNetwork();
-    this.publicKey = body.getPublicKey();
-    this.header = headerOf(body);
-    List<MessageBatch> parsed = new ArrayList<>(body.getPublicationsCount());
-    int messages = 0;
-    for (Publication publication : body.getPublicationsList()) {
-      parsed.add(batchOf(publication));
-      messages += publication.getMessagesCount();
-    }
-    this.batches = List.copyOf(parsed);
-    this.count = messages;
-    if (count < 1 || count > TopicLimits.MAX_MESSAGES) {
-      throw new IllegalArgumentException("it has " + count + " messages");
-    }
+    this.layout = layout;
+    EnvelopeBody head = layout.head();
+    this.network = head.getNetwork();
+    this.publicKey = head.getPublicKey();
+    this.header = headerOf(head);
   }
 
   static EnvelopeHeader headerOf(EnvelopeBody body) {
@@ -87,18 +71,6 @@ public final class Envelope {
         body.getTime(),
         body.getPreviousTime(),
         body.getClockSetbacks());
-  }
-
-  private static MessageBatch batchOf(Publication publication) {
-    List<MessageContent> messages = new ArrayList<>(publication.getMessagesCount());
-    for (Content content : publication.getMessagesList()) {
-      messages.add(
-          new MessageContent(
-              content.getPayload(),
-              content.getHeadersCount() == 0 ? Map.of() : content.getHeadersMap(),
-              MessageMarks.of(content)));
-    }
-    return new MessageBatch(publication.getApplication(), publication.getRequestId(), messages);
   }
 
   /** Whether a transaction, or its first chunk, claims to be an envelope. */
@@ -128,12 +100,7 @@ public final class Envelope {
     }
     ByteString body = UnsafeByteOperations.unsafeWrap(bytes, BODY_OFFSET, length);
     try {
-      if (countFields(body.newCodedInput(), 0) > MAX_FIELDS) {
-        throw new InvalidEnvelopeException("it has too many fields");
-      }
-      CodedInputStream in = body.newCodedInput();
-      in.enableAliasing(true);
-      return new Envelope(bytes, BODY_OFFSET + length, hashOfFirst, EnvelopeBody.parseFrom(in));
+      return new Envelope(bytes, BODY_OFFSET + length, hashOfFirst, EnvelopeLayout.of(body));
     } catch (IOException | IllegalArgumentException malformed) {
       throw new InvalidEnvelopeException("it is malformed: " + malformed.getMessage());
     }
@@ -157,32 +124,6 @@ public final class Envelope {
     } catch (IOException malformed) {
       return Optional.empty();
     }
-  }
-
-  /** Counts without allocating, because two bytes of input can become an object. */
-  private static int countFields(CodedInputStream in, int depth) throws IOException {
-    int nested =
-        switch (depth) {
-          case 0 -> EnvelopeBody.PUBLICATIONS_FIELD_NUMBER;
-          case 1 -> Publication.MESSAGES_FIELD_NUMBER;
-          case 2 -> Content.HEADERS_FIELD_NUMBER;
-          default -> 0;
-        };
-    int fields = 0;
-    for (int tag = in.readTag(); tag != 0 && ++fields <= MAX_FIELDS; tag = in.readTag()) {
-      int type = WireFormat.getTagWireType(tag);
-      if (type == WireFormat.WIRETYPE_START_GROUP || type == WireFormat.WIRETYPE_END_GROUP) {
-        throw new IOException("groups are not allowed");
-      } else if (type == WireFormat.WIRETYPE_LENGTH_DELIMITED
-          && WireFormat.getTagFieldNumber(tag) == nested) {
-        int outer = in.pushLimit(in.readRawVarint32());
-        fields += countFields(in, depth + 1);
-        in.popLimit(outer);
-      } else {
-        in.skipField(tag);
-      }
-    }
-    return fields;
   }
 
   /** Returns a signed envelope. */
@@ -242,13 +183,23 @@ public final class Envelope {
     return header;
   }
 
+  /** Parses all messages, anew at each call. Only those who read them need that. */
   public List<MessageBatch> batches() {
-    return batches;
+    return layout.batches();
   }
 
   /** The number of messages. */
   public int count() {
-    return count;
+    return layout.count();
+  }
+
+  /** The number of {@link #batches}. */
+  public int batchCount() {
+    return layout.requests().size();
+  }
+
+  EnvelopeLayout layout() {
+    return layout;
   }
 
   /**

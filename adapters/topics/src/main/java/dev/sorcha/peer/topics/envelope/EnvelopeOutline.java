@@ -59,10 +59,12 @@ public record EnvelopeOutline(PeerId key, EnvelopeHeader header, List<Slot> slot
   /** Returns the outline of an envelope that is in memory. */
   public static EnvelopeOutline of(Envelope envelope) {
     List<Slot> slots = new ArrayList<>(envelope.count());
-    for (MessageBatch batch : envelope.batches()) {
-      for (int i = 0; i < batch.messages().size(); i++) {
-        MessageContent content = batch.messages().get(i);
-        slots.add(new Slot(batch.application(), batch.requestId(), i, () -> Body.of(content)));
+    EnvelopeLayout layout = envelope.layout();
+    for (EnvelopeLayout.Request request : layout.requests()) {
+      for (int i = 0; i < request.count(); i++) {
+        int index = request.first() + i;
+        Supplier<Body> body = () -> Body.of(layout.message(index));
+        slots.add(new Slot(request.application(), request.requestId(), i, body));
       }
     }
     return new EnvelopeOutline(envelope.key(), envelope.header(), slots);

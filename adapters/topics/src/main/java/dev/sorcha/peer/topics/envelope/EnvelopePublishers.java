@@ -60,7 +60,10 @@ public final class EnvelopePublishers {
     try {
       Envelope envelope = Envelope.parse(transaction);
       List<String> applications =
-          envelope.batches().stream().map(MessageBatch::application).distinct().toList();
+          envelope.layout().requests().stream()
+              .map(EnvelopeLayout.Request::application)
+              .distinct()
+              .toList();
       if (applications.size() != 1) {
         return Optional.empty();
       }

@@ -22,7 +22,7 @@ import org.bouncycastle.crypto.signers.DSADigestSigner;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.util.PublicKeyFactory;
 
-/** Checks the signatures of envelopes. One thread uses it. */
+/** Checks the signatures of envelopes. Thread-safe. */
 public final class EnvelopeVerifier {
 
   /** Loading the native library does not pay for a command, which checks one envelope. */
@@ -43,9 +43,7 @@ public final class EnvelopeVerifier {
 
   /** Returns the {@linkplain Envelope#identity identity} of an envelope that its key has signed. */
   public TxId verify(Envelope envelope) throws InvalidEnvelopeException {
-    if (++checks == NATIVE_AFTER_CHECKS) {
-      keys.clear();
-    }
+    countCheck();
     Check check = cachedCheckOf(envelope);
     TxId identity = envelope.identity();
     try {
@@ -65,7 +63,13 @@ public final class EnvelopeVerifier {
     return envelope.identity();
   }
 
-  private Check cachedCheckOf(Envelope envelope) throws InvalidEnvelopeException {
+  private synchronized void countCheck() {
+    if (++checks == NATIVE_AFTER_CHECKS) {
+      keys.clear();
+    }
+  }
+
+  private synchronized Check cachedCheckOf(Envelope envelope) throws InvalidEnvelopeException {
     Check check = keys.remove(envelope.publicKey());
     // The copy lets the envelope's array go.
     byte[] key = envelope.publicKey().toByteArray();

@@ -15,7 +15,8 @@ public final class KnownSignatures {
 
   private final LinkedHashSet<TxId> envelopes = new LinkedHashSet<>();
 
-  synchronized void add(Transaction envelope) {
+  /** Notes an envelope whose signature is right. */
+  public synchronized void add(Transaction envelope) {
     envelopes.add(envelope.id());
     if (envelopes.size() > MAX_REMEMBERED) {
       envelopes.removeFirst();
@@ -27,5 +28,10 @@ public final class KnownSignatures {
    */
   public synchronized boolean take(Transaction envelope) {
     return envelopes.remove(envelope.id());
+  }
+
+  /** Whether {@link #take} would find the envelope. */
+  public synchronized boolean contains(TxId envelope) {
+    return envelopes.contains(envelope);
   }
 }

@@ -24,13 +24,17 @@ public record MessageBatch(String application, String requestId, List<MessageCon
    * @throws IllegalArgumentException if it breaks {@link TopicLimits}
    */
   public MessageBatch {
+    requireValid(application, requestId, messages.size());
+    messages = List.copyOf(messages);
+  }
+
+  static void requireValid(String application, String requestId, int count) {
     TopicLimits.requireId("application", application);
     TopicLimits.requireId("idempotency key", requestId);
-    if (messages.isEmpty() || messages.size() > TopicLimits.MAX_MESSAGES) {
+    if (count < 1 || count > TopicLimits.MAX_MESSAGES) {
       throw new IllegalArgumentException(
-          "messages: %d (expected: 1 to %d)".formatted(messages.size(), TopicLimits.MAX_MESSAGES));
+          "messages: %d (expected: 1 to %d)".formatted(count, TopicLimits.MAX_MESSAGES));
     }
-    messages = List.copyOf(messages);
   }
 
   /** An upper bound for the bytes that it takes in an envelope. */

@@ -3,7 +3,6 @@ package dev.sorcha.peer.topics.envelope;
 import dev.sorcha.peer.core.model.TopicPatterns;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * What a topic, a header and an envelope may contain. The origin checks it before it signs, and
@@ -25,7 +24,7 @@ public final class TopicLimits {
   /** The limit for a request ID, and for the name of an application. */
   public static final int MAX_ID_LENGTH = 128;
 
-  private static final Pattern HEADER = Pattern.compile("[a-z0-9][a-z0-9-]{0,63}");
+  private static final int MAX_HEADER_NAME_LENGTH = 64;
 
   private TopicLimits() {}
 
@@ -37,7 +36,7 @@ public final class TopicLimits {
   public static String requireId(String what, String id) {
     boolean isValid = id.length() <= MAX_ID_LENGTH;
     for (int i = 0; isValid && i < id.length(); i++) {
-      isValid = id.charAt(i) >= ' ' && id.charAt(i) <= '~';
+      isValid = isPrintableAscii(id.charAt(i));
     }
     if (!isValid) {
       throw new IllegalArgumentException(
@@ -54,7 +53,7 @@ public final class TopicLimits {
     }
     int bytes = 0;
     for (Map.Entry<String, String> header : headers.entrySet()) {
-      if (!HEADER.matcher(header.getKey()).matches()) {
+      if (!isHeaderName(header.getKey())) {
         throw new IllegalArgumentException(
             "header name: '%s' (expected: 1 to 64 of a-z, 0-9 and '-', not beginning with '-')"
                 .formatted(TopicPatterns.shown(header.getKey())));
@@ -70,6 +69,24 @@ public final class TopicLimits {
           "headers: %d bytes (expected: at most %d)".formatted(bytes, MAX_HEADER_BYTES));
     }
     return bytes;
+  }
+
+  private static boolean isHeaderName(String name) {
+    boolean isValid = !name.isEmpty();
+    for (int i = 0; isValid && i < name.length(); i++) {
+      isValid = fitsHeaderName(name.charAt(i), i);
+    }
+    return isValid;
+  }
+
+  /** Whether the name of a header may have this character at this index. */
+  static boolean fitsHeaderName(int c, int index) {
+    return index < MAX_HEADER_NAME_LENGTH
+        && ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || (c == '-' && index > 0));
+  }
+
+  static boolean isPrintableAscii(int c) {
+    return c >= ' ' && c <= '~';
   }
 
   private static boolean isNoText(int codePoint) {

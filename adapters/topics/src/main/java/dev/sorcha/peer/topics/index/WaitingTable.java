@@ -8,6 +8,7 @@ import dev.sorcha.peer.topics.order.VerifiedEnvelope;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /**
  * The envelopes that wait for earlier ones, and when their strands are looked at next. The log's
@@ -19,11 +20,17 @@ public final class WaitingTable {
   public static final long FIRST_QUESTION_MILLIS = 1_000;
 
   private final IndexFile file;
+  private final ToIntFunction<PeerId> generations;
   private int envelopes;
   private int strands;
 
-  public WaitingTable(IndexFile file) throws StoreException {
+  /**
+   * @param generations what the node knows of a key now. It may learn of the key's predecessors
+   *     while an envelope waits
+   */
+  public WaitingTable(IndexFile file, ToIntFunction<PeerId> generations) throws StoreException {
     this.file = file;
+    this.generations = generations;
     file.query(this::count);
   }
 
@@ -124,7 +131,7 @@ public final class WaitingTable {
   /** The waiting envelope that was signed first. */
   public VerifiedEnvelope oldest(Wait wait) throws StoreException {
     return file.query(on ->
-        WaitingRows.first(on, "WHERE wait = ? ORDER BY clock_setbacks, time LIMIT 1", wait.id())
+        first(on, "WHERE wait = ? ORDER BY clock_setbacks, time LIMIT 1", wait.id())
             .filter(envelope -> envelope.strand().equals(wait.strand()))
             .orElseThrow());
   }
@@ -142,9 +149,13 @@ public final class WaitingTable {
   }
 
   private Optional<VerifiedEnvelope> first(String clauses, Object... values) throws StoreException {
-    return envelopes == 0
-        ? Optional.empty()
-        : file.query(on -> WaitingRows.first(on, clauses, values));
+    return envelopes == 0 ? Optional.empty() : file.query(on -> first(on, clauses, values));
+  }
+
+  private Optional<VerifiedEnvelope> first(IndexConnection on, String clauses, Object... values)
+      throws SQLException {
+    return WaitingRows.first(on, clauses, values)
+        .map(it -> it.ofGenerationAtLeast(generations.applyAsInt(it.key())));
   }
 
   // Strands.
@@ -213,7 +224,8 @@ public final class WaitingTable {
       throws StoreException {
     String chosen = " WHERE ?1 IN ('', origin) AND " + selection.condition();
     String hex = origin.map(PeerId::hex).orElse("");
-    update("SET released_through = ?2, review_at = 0" + chosen, hex, through);
+    update(
+        "SET released_through = max(released_through, ?2), review_at = 0" + chosen, hex, through);
     return file.query(on -> on.number("SELECT sum(messages) FROM waits" + chosen, hex));
   }
 

@@ -9,12 +9,17 @@ import dev.sorcha.peer.topics.envelope.Envelope;
 import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
 import dev.sorcha.peer.topics.envelope.EnvelopeVerifier;
 import dev.sorcha.peer.topics.envelope.InvalidEnvelopeException;
+import dev.sorcha.peer.topics.indexing.EnvelopeScanner.Candidate;
 import dev.sorcha.peer.topics.order.Origin;
 import dev.sorcha.peer.topics.order.StrandKey;
 import dev.sorcha.peer.topics.order.Uptime;
 import dev.sorcha.peer.topics.order.VerifiedEnvelope;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,38 +34,78 @@ public final class EnvelopeCheck {
   private long countedThrough;
   private volatile boolean hasSeenAny;
 
-  /** The results for the page that is being indexed, the oldest first. */
-  private final LinkedHashMap<TxId, Optional<Signed>> ahead = new LinkedHashMap<>();
+  /** The checks for the page that is being indexed and for the next one, the oldest first. */
+  private final LinkedHashMap<TxId, FutureTask<Result>> ahead = new LinkedHashMap<>();
+
+  private sealed interface Result {}
 
   /** What a right signature proves, whoever its key belongs to. */
-  private record Signed(TxId identity, PeerId key, EnvelopeHeader header, int count) {}
+  private record Signed(TxId identity, PeerId key, EnvelopeHeader header, int count)
+      implements Result {}
+
+  private record Invalid(InvalidEnvelopeException reason) implements Result {}
 
   public EnvelopeCheck(TopicContext context) {
     this.context = context;
   }
 
-  /** Checks the signature for a later call of {@link #verify}. */
-  void verifyAhead(Delivery row, Transaction body) {
-    if (!ahead.containsKey(row.id())) {
-      ahead.put(row.id(), checkSignature(row, body));
-      if (ahead.size() > EnvelopeScanner.PAGE_ROWS) {
-        ahead.pollFirstEntry();
-      }
+  /**
+   * Checks the signatures of a page for later calls of {@link #verify}. They are most of the work
+   * for small envelopes, so other threads check the following page while this one is indexed.
+   */
+  void verifyAhead(List<Candidate> page, List<Candidate> following) {
+    // Other threads work from the front, and have often not finished.
+    page.stream().map(this::checkOf).toList().reversed().forEach(FutureTask::run);
+    following.stream().map(this::checkOf).forEach(ForkJoinPool.commonPool()::execute);
+  }
+
+  private FutureTask<Result> checkOf(Candidate candidate) {
+    FutureTask<Result> check =
+        ahead.computeIfAbsent(
+            candidate.row().id(), _ -> new FutureTask<>(() -> checkSignature(candidate.body())));
+    if (ahead.size() > 2 * EnvelopeScanner.PAGE_ROWS) {
+      ahead.pollFirstEntry();
     }
+    return check;
+  }
+
+  /** Repeats a check that another thread has not finished, so that the index waits for nobody. */
+  private Result resultOf(TxId id, Transaction body) {
+    FutureTask<Result> check = ahead.remove(id);
+    return check != null && check.state() == Future.State.SUCCESS
+        ? check.resultNow()
+        : checkSignature(body);
   }
 
   Optional<VerifiedEnvelope> verify(Delivery row, Transaction body, Uptime now) {
-    Optional<Signed> signed =
-        ahead.containsKey(row.id()) ? ahead.remove(row.id()) : checkSignature(row, body);
-    return signed.map(it -> {
-      Origin origin = context.origins().apply(it.key()).in(it.header().topic());
-      var strand = new StrandKey(origin.id(), it.header().topic(), origin.isTrusted());
-      return new VerifiedEnvelope(
-          row, it.identity(), strand, it.key(), origin.generation(), it.header(), it.count(), now);
-    });
+    return switch (resultOf(row.id(), body)) {
+      case Signed it -> {
+        Origin origin = context.origins().apply(it.key()).in(it.header().topic());
+        var strand = new StrandKey(origin.id(), it.header().topic(), origin.isTrusted());
+        yield Optional.of(
+            new VerifiedEnvelope(
+                row,
+                it.identity(),
+                strand,
+                it.key(),
+                origin.generation(),
+                it.header(),
+                it.count(),
+                now));
+      }
+      case Invalid(var reason) -> {
+        if (row.sequence() > countedThrough) {
+          countedThrough = row.sequence();
+          invalid.incrementAndGet();
+          log.debug("transaction {} is no message: {}", row.id(), reason.getMessage());
+        }
+        yield Optional.empty();
+      }
+    };
   }
 
-  private Optional<Signed> checkSignature(Delivery row, Transaction body) {
+  /** Any thread may call it. */
+  private Result checkSignature(Transaction body) {
     onSeen();
     try {
       Envelope envelope = Envelope.parse(body);
@@ -71,14 +116,9 @@ public final class EnvelopeCheck {
           context.signer().knownSignatures().take(body)
               ? verifier.verifyKnown(envelope)
               : verifier.verify(envelope);
-      return Optional.of(new Signed(identity, envelope.key(), envelope.header(), envelope.count()));
+      return new Signed(identity, envelope.key(), envelope.header(), envelope.count());
     } catch (InvalidEnvelopeException reason) {
-      if (row.sequence() > countedThrough) {
-        countedThrough = row.sequence();
-        invalid.incrementAndGet();
-        log.debug("transaction {} is no message: {}", row.id(), reason.getMessage());
-      }
-      return Optional.empty();
+      return new Invalid(reason);
     }
   }
 

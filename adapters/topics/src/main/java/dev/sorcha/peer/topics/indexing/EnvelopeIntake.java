@@ -7,10 +7,12 @@ import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.topics.index.IndexFile;
 import dev.sorcha.peer.topics.index.IndexTables;
 import dev.sorcha.peer.topics.index.MessageSelection;
+import dev.sorcha.peer.topics.indexing.EnvelopeScanner.Candidate;
 import dev.sorcha.peer.topics.order.Origin;
 import dev.sorcha.peer.topics.order.VerifiedEnvelope;
 import dev.sorcha.peer.topics.ordering.HoleJudge;
 import dev.sorcha.peer.topics.ordering.MessageOrder;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -27,11 +29,13 @@ record EnvelopeIntake(
     implements EnvelopeScanner.Listener {
 
   @Override
-  public void onUpcoming(Delivery row, Transaction body) {
-    // Earlier rows are usually in the index already.
-    if (row.sequence() > notices.scannedThrough()) {
-      shared.check().verifyAhead(row, body);
-    }
+  public void onUpcoming(List<Candidate> page, List<Candidate> following) {
+    shared.check().verifyAhead(unscanned(page), unscanned(following));
+  }
+
+  /** Earlier rows are usually in the index already. */
+  private List<Candidate> unscanned(List<Candidate> all) {
+    return all.stream().filter(it -> it.row().sequence() > notices.scannedThrough()).toList();
   }
 
   @Override

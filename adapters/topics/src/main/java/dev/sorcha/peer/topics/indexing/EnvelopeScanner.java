@@ -10,6 +10,7 @@ import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.engine.TransactionStore;
 import dev.sorcha.peer.topics.envelope.Envelope;
 import dev.sorcha.peer.topics.index.IndexFile;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +26,18 @@ public final class EnvelopeScanner {
   /** A wait for a repair ends when what has arrived meanwhile takes this share of the retention. */
   private static final double MAX_WAITING_SHARE = 0.5;
 
+  /** A transaction that begins like an envelope. */
+  record Candidate(Delivery row, Transaction body) {}
+
   /** Receives what the log has. */
   interface Listener {
-    /** This candidate is in the next page, so slow checks can run before the index is locked. */
-    void onUpcoming(Delivery row, Transaction body);
+    /**
+     * Lets slow checks run before the index is locked.
+     *
+     * @param page the candidates of the page that is about to be read
+     * @param following those of the page after it
+     */
+    void onUpcoming(List<Candidate> page, List<Candidate> following);
 
     /** Runs the calls for a page, and returns their result. */
     boolean inOneBatch(IndexFile.Batch<Boolean> page) throws StoreException;
@@ -45,11 +54,15 @@ public final class EnvelopeScanner {
 
   private final TransactionStore store;
 
+  /** The bodies of the page after the last one that was read. */
+  private final Map<TxId, Transaction> followingBodies = new HashMap<>();
+
   /** The last sequence that {@link #onCommitted} has seen, and the last that may be an envelope. */
   private volatile long committed;
 
   private volatile long lastCandidate;
   private volatile long cursor;
+  private volatile boolean isStarted;
 
   /** A row that could not be read, and has had one chance to show up as a gap. */
   private long unreadable;
@@ -71,6 +84,7 @@ public final class EnvelopeScanner {
     lastCandidate = Math.max(lastCandidate, store.lastSequence());
     committed = Math.max(committed, lastCandidate);
     cursor = after;
+    isStarted = true;
   }
 
   /** Runs on the store's thread, and returns whether there may be an envelope to read. */
@@ -96,6 +110,12 @@ public final class EnvelopeScanner {
     return through <= committed && lastCandidate <= cursor;
   }
 
+  /** Whether a transaction is newer than every envelope of the log. */
+  public boolean followsAllEnvelopes(long sequence) {
+    // A commit notes its candidates first, so the order of these matters.
+    return isStarted && sequence <= committed && lastCandidate < sequence;
+  }
+
   public boolean isAtEnd() {
     return lastCandidate <= cursor;
   }
@@ -115,7 +135,7 @@ public final class EnvelopeScanner {
       return false;
     }
     KnownGaps before = store.gaps();
-    List<Delivery> rows = store.deliveriesAfter(cursor, PAGE_ROWS);
+    List<Delivery> rows = store.deliveriesAfter(cursor, 2 * PAGE_ROWS);
     long pruned = store.firstSequence() - 1;
     // Own and pending transactions outlast the others, so rows before the mark are read too.
     if (Math.max(cursor, knownPruned) < pruned) {
@@ -133,7 +153,7 @@ public final class EnvelopeScanner {
       pass(step.gap().get().through(), listener);
     } else if (rows.isEmpty()) {
       pass(through, listener);
-    } else if (!read(fitting(rows.subList(0, step.readable())), listener)) {
+    } else if (!read(rows.subList(0, step.readable()), listener)) {
       return false;
     }
     return !isAtEnd();
@@ -147,22 +167,25 @@ public final class EnvelopeScanner {
     return store.retentionShareAfter(waitBeganAt) < MAX_WAITING_SHARE;
   }
 
-  /** Returns the first rows whose bodies take 1 MiB, or a single large one. */
+  /** Returns the first rows that make a page and whose bodies take 1 MiB, or a single large one. */
   private static List<Delivery> fitting(List<Delivery> rows) {
     long bytes = rows.getFirst().sizeBytes();
     int count = 1;
-    while (count < rows.size() && (bytes += rows.get(count).sizeBytes()) <= Frame.MAX_WHOLE) {
+    while (count < Math.min(PAGE_ROWS, rows.size())
+        && (bytes += rows.get(count).sizeBytes()) <= Frame.MAX_WHOLE) {
       count++;
     }
     return rows.subList(0, count);
   }
 
   /** Returns false if the listener has paused the scan. */
-  private boolean read(List<Delivery> rows, Listener listener) throws StoreException {
-    Map<TxId, Transaction> bodies = new HashMap<>();
+  private boolean read(List<Delivery> readable, Listener listener) throws StoreException {
+    List<Delivery> rows = fitting(readable);
+    Map<TxId, Transaction> bodies = new HashMap<>(followingBodies);
+    followingBodies.clear();
     Delivery first = rows.getFirst();
     if (first.sizeBytes() <= Frame.MAX_WHOLE) {
-      store.find(rows.stream().map(Delivery::id).toList()).forEach(it -> bodies.put(it.id(), it));
+      load(rows, bodies);
     } else if (store
         .chunk(first.id(), 0)
         .filter(it -> !Envelope.hasPrefix(it.toBytes()))
@@ -172,13 +195,30 @@ public final class EnvelopeScanner {
     } else {
       store.find(first.id()).ifPresent(it -> bodies.put(it.id(), it));
     }
+    List<Delivery> rest = readable.subList(rows.size(), readable.size());
+    List<Delivery> following =
+        rest.isEmpty() || rest.getFirst().sizeBytes() > Frame.MAX_WHOLE ? List.of() : fitting(rest);
+    load(following, followingBodies);
+    listener.onUpcoming(candidates(rows, bodies), candidates(following, followingBodies));
+    return listener.inOneBatch(() -> deliver(rows, bodies, listener));
+  }
+
+  private void load(List<Delivery> rows, Map<TxId, Transaction> bodies) throws StoreException {
+    List<TxId> ids = rows.stream().map(Delivery::id).filter(it -> !bodies.containsKey(it)).toList();
+    if (!ids.isEmpty()) {
+      store.find(ids).forEach(it -> bodies.put(it.id(), it));
+    }
+  }
+
+  private static List<Candidate> candidates(List<Delivery> rows, Map<TxId, Transaction> bodies) {
+    List<Candidate> candidates = new ArrayList<>();
     for (Delivery row : rows) {
       Transaction body = bodies.get(row.id());
       if (body != null && Envelope.hasPrefix(body.bytes())) {
-        listener.onUpcoming(row, body);
+        candidates.add(new Candidate(row, body));
       }
     }
-    return listener.inOneBatch(() -> deliver(rows, bodies, listener));
+    return candidates;
   }
 
   private boolean deliver(List<Delivery> rows, Map<TxId, Transaction> bodies, Listener listener)

@@ -9,6 +9,7 @@ import dev.sorcha.peer.topics.index.IndexProgress;
 import dev.sorcha.peer.topics.index.IndexWriter;
 import dev.sorcha.peer.topics.index.RescanState;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -26,6 +27,7 @@ final class GapNotices {
   }
 
   private final TransactionStore store;
+  private final List<RescanState.Loss> losses;
   private Optional<Gap.Cause> due = Optional.empty();
 
   /** Is told the position of each notice of a new index, as long as all stand for pruning alone. */
@@ -59,6 +61,7 @@ final class GapNotices {
 
   GapNotices(TransactionStore store, IndexProgress saved) {
     this.store = store;
+    this.losses = IndexStart.lossesOf(store);
     this.scannedThrough = saved.gapsThrough();
     this.endNoticedAt = saved.endNoticedAt();
     this.seeksEnvelopes = saved.rebuiltThrough() > 0 || !saved.rescan().followsRepair();
@@ -195,7 +198,7 @@ final class GapNotices {
       damageDigest = hasUnreadRepair(gaps) ? damageDigest : digestOf(gaps);
       passed = Optional.of(new RescanState.PassedDamage(damagedFrom, damageDigest));
     }
-    return new RescanState(passed, cursor < scannedThrough && !seeksEnvelopes);
+    return new RescanState(passed, cursor < scannedThrough && !seeksEnvelopes, losses);
   }
 
   /** The sequence after which a repair may yet give the index an envelope that the scan passed. */

@@ -21,6 +21,9 @@ final class IndexPruner {
   private static final int MAX_AT_ONCE = 1_024;
   private static final int MAX_SURVIVORS_AT_ONCE = 64;
 
+  /** The sequences by which it may fall behind the log's pruning. Each costs about 400 bytes. */
+  private static final int MAX_LAG = 250_000;
+
   private final TransactionStore store;
   private final TopicIndex index;
   private final IndexTables tables;
@@ -34,6 +37,13 @@ final class IndexPruner {
     this.store = store;
     this.index = index;
     this.tables = tables;
+  }
+
+  /** Whether new envelopes, for which readers wait, may come first. */
+  boolean canWait() {
+    Horizon.Marks marks = store.pruningMarks();
+    return Math.min(marks.own(), marks.peers()) - lowerSwept < MAX_LAG
+        && Math.max(marks.own(), marks.peers()) - upperSwept < MAX_LAG;
   }
 
   /** Deletes some entries, and returns whether more may be left. */

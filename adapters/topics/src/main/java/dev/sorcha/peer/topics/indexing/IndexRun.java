@@ -115,7 +115,7 @@ public final class IndexRun {
             new IndexWriter(
                 file, shared.index(), context.origins(), start.assigned(), followsError),
             new StrandTable(file, limits.maxStrands()),
-            new WaitingTable(file),
+            new WaitingTable(file, key -> shared.context().origins().apply(key).generation()),
             new EnvelopeCopies(file, limits.maxCopiedBytes()));
     order = new MessageOrder(tables, store, shared.counter(), this::knownSince);
     judge = new HoleJudge(context, tables, order, progress, shared.wake());
@@ -193,11 +193,15 @@ public final class IndexRun {
       tables.entries().skipThrough(context.store().jumps().through());
     }
     boolean hasMore = scanner.scan(intake);
+    boolean isScanBehind = hasMore || (saver.isSaving() && !scanner.isAtEnd());
     noticeGaps();
     hasMore |= cursors.work(this::hasPositions);
     hasMore |= judge.prepare();
     hasMore |= !cursors.isSaving() && releaseWaiting();
-    isPruning = isPruning && pruner.prune();
+    if (isPruning && !(isScanBehind && pruner.canWait())) {
+      isPruning = pruner.prune();
+      hasMore |= isPruning;
+    }
     hasMore |= save(isTick);
     if (bookmarks.isDue() && servesLeaves()) {
       bookmarks.step(completeThrough());
@@ -208,7 +212,7 @@ public final class IndexRun {
     if (isTick) {
       reviewReaders();
     }
-    return hasMore || isPruning;
+    return hasMore;
   }
 
   /** The intake writes a due notice before the next envelope, but there may be none. */

@@ -121,6 +121,11 @@ final class IndexSaver {
     return true;
   }
 
+  /** Whether a save waits for its flush, whose end brings a turn. */
+  boolean isSaving() {
+    return flush.isPresent();
+  }
+
   boolean namesMoreThanItFlushes() {
     return flush.isPresent() && namedThrough > flushingThrough;
   }

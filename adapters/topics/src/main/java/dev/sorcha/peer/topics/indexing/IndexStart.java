@@ -10,8 +10,10 @@ import dev.sorcha.peer.store.sequence.RestoredHistory;
 import dev.sorcha.peer.topics.context.TopicContext;
 import dev.sorcha.peer.topics.index.IndexFile;
 import dev.sorcha.peer.topics.index.IndexProgress;
+import dev.sorcha.peer.topics.index.RescanState;
 import dev.sorcha.peer.topics.index.TopicIndex;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -36,7 +38,11 @@ record IndexStart(IndexProgress progress, boolean isSaved, long assigned, boolea
       file.delete();
     }
     Optional<IndexProgress> saved = file.load();
-    if (saved.isPresent() && !fitsLog(saved.get(), index, store)) {
+    boolean isPutBack = false;
+    for (RescanState.Loss loss : saved.map(it -> it.rescan().losses()).orElse(List.of())) {
+      isPutBack |= isBack(loss, store);
+    }
+    if (saved.isPresent() && (isPutBack || !fitsLog(saved.get(), index, store))) {
       log.warn("the topic index belongs to another log; the node rebuilds it");
       file.delete();
       saved = file.load();
@@ -46,7 +52,7 @@ record IndexStart(IndexProgress progress, boolean isSaved, long assigned, boolea
       log.warn("the topic index is being rebuilt; readers may get stored messages again");
     }
     IndexProgress progress = saved.isPresent() ? saved.get() : firstProgress(context);
-    boolean isNewHistory = isNewHistory(store, progress.gapsThrough());
+    boolean isNewHistory = isPutBack || isNewHistory(store, progress.gapsThrough());
     if (isNewHistory) {
       assigned = RestoredHistory.after(assigned, context.wallClock().instant(), context.random());
     }
@@ -84,12 +90,29 @@ record IndexStart(IndexProgress progress, boolean isSaved, long assigned, boolea
             .isPresent();
   }
 
-  /** After a restore or a lost database, nothing says which positions were given out. */
-  private static boolean isNewHistory(TransactionStore store, long after) {
+  /** Whether the log has records that were lost. A gap that it still has may contain some. */
+  private static boolean isBack(RescanState.Loss loss, TransactionStore store)
+      throws StoreException {
+    return store.deliveriesAfter(loss.after(), 1).stream()
+        .map(Delivery::sequence)
+        .filter(first -> first <= loss.through())
+        .anyMatch(first ->
+            store.gaps().all().stream()
+                .noneMatch(it -> it.gap().after() < first && first <= it.gap().through()));
+  }
+
+  /** What the log lacks after a restore or the loss of its database. */
+  static List<RescanState.Loss> lossesOf(TransactionStore store) {
     return store.gaps().all().stream()
         .map(KnownGaps.Entry::gap)
         .filter(gap -> gap.cause() == Gap.Cause.RESTORED || gap.cause() == Gap.Cause.LOST)
-        .anyMatch(gap -> gap.through() > after);
+        .map(gap -> new RescanState.Loss(gap.after(), gap.through()))
+        .toList();
+  }
+
+  /** After a restore or a lost database, nothing says which positions were given out. */
+  private static boolean isNewHistory(TransactionStore store, long after) {
+    return lossesOf(store).stream().anyMatch(loss -> loss.through() > after);
   }
 
   boolean replacesLostIndex() {

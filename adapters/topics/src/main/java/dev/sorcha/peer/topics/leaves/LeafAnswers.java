@@ -11,6 +11,8 @@ import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.Delivery;
 import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.topics.context.TopicContext;
+import dev.sorcha.peer.topics.envelope.Envelope;
+import dev.sorcha.peer.topics.envelope.InvalidEnvelopeException;
 import dev.sorcha.peer.topics.index.IndexEntry;
 import dev.sorcha.peer.topics.index.IndexTables;
 import dev.sorcha.peer.topics.index.IndexWriter;
@@ -18,6 +20,8 @@ import dev.sorcha.peer.topics.index.LeafRows;
 import dev.sorcha.peer.topics.index.MessageSelection;
 import dev.sorcha.peer.topics.index.TopicIndex;
 import dev.sorcha.peer.topics.index.WaitingTable;
+import dev.sorcha.peer.topics.order.Origin;
+import dev.sorcha.peer.topics.order.StrandKey;
 import dev.sorcha.peer.topics.order.VerifiedEnvelope;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,8 +109,8 @@ public final class LeafAnswers {
   }
 
   /**
-   * A leaf may have the members' envelopes in its topics, and its own. That includes waiting ones,
-   * which no page lists, but which a leaf may need for a repair.
+   * A leaf may have the members' envelopes in its topics, and its own. That includes those that no
+   * page lists, but that a leaf may need for a repair.
    */
   private List<Announcement> permitted(Effect.LookUpForLeaf request, LeafRights rights)
       throws StoreException {
@@ -137,15 +141,39 @@ public final class LeafAnswers {
                         && rights.mayReceive(entry.listing())))
             .ifPresent(entry -> found.put(id, new Announcement(id, entry.sizeBytes())));
         if (stored.isEmpty() && inLog.contains(id)) {
-          waitingOf(id)
+          unlistedOf(id)
               .filter(it ->
                   it.strand().origin().equals(member)
                       || (it.strand().isTrusted() && rights.mayReceive(it.strand().topic())))
-              .ifPresent(it -> found.put(id, new Announcement(id, it.row().sizeBytes())));
+              .ifPresent(it -> found.put(id, new Announcement(id, it.sizeBytes())));
         }
       }
     }
     return request.ids().stream().distinct().filter(found::containsKey).map(found::get).toList();
+  }
+
+  private record Unlisted(StrandKey strand, int sizeBytes) {}
+
+  /** An envelope in the log that waits, or whose bytes have returned after the scan passed it. */
+  private Optional<Unlisted> unlistedOf(TxId id) throws StoreException {
+    Optional<VerifiedEnvelope> waits = waitingOf(id);
+    if (waits.isPresent()) {
+      return waits.map(it -> new Unlisted(it.strand(), it.row().sizeBytes()));
+    }
+    // This reads no large bodies, which would hold up the indexer.
+    return context.store().find(List.of(id)).stream().findFirst().flatMap(this::parse);
+  }
+
+  private Optional<Unlisted> parse(Transaction body) {
+    try {
+      Envelope envelope = Envelope.parse(body);
+      String topic = envelope.header().topic();
+      Origin origin = context.origins().apply(envelope.key()).in(topic);
+      return Optional.of(
+          new Unlisted(new StrandKey(origin.id(), topic, origin.isTrusted()), body.size()));
+    } catch (InvalidEnvelopeException plain) {
+      return Optional.empty();
+    }
   }
 
   /**

@@ -83,6 +83,7 @@ final class LeafOffers {
     Instant now = context.wallClock().instant();
     long oldest =
         question.limit().map(it -> it.oldestAt(now).toEpochMilli()).orElse(Long.MIN_VALUE);
+    long lag = question.limit().map(it -> it.lagOf(now)).orElse(0L);
     SlowPeriods slow = readers.slowPeriods();
     List<Announcement> offered = new ArrayList<>();
     for (int examined = 0; examined < MAX_EXAMINED; examined += Comparison.MAX_OFFERED) {
@@ -94,7 +95,7 @@ final class LeafOffers {
         after = entry.last();
         long publishedAt = slow.correct(entry.receivedAt());
         if (publishedAt >= oldest
-            && RecoveryRule.isWanted(lack, entry.epoch(), entry.firstNumber(), publishedAt)
+            && RecoveryRule.isWanted(lack, entry.epoch(), entry.firstNumber(), publishedAt + lag)
             && !context.store().publications().isDeadOrDiscarded(entry.hash())) {
           offered.add(new Announcement(entry.hash(), entry.sizeBytes()));
         }

@@ -78,11 +78,8 @@ public final class StrandComparison {
     return new Comparison.AskEnds(Optional.empty(), afterTopic, RecoveryRule.digestOf(ends));
   }
 
-  private Comparison.Result summariseReceived(
+  private Comparison.AskEnds summariseReceived(
       Comparison.Summarise task, PeerId origin, LeafRights rights) throws StoreException {
-    if (task.needsLoss() && !mayHaveLostOwn()) {
-      return new Comparison.NothingLost();
-    }
     List<Comparison.End> ends = new ArrayList<>();
     for (StrandKey key : ReceivedPage.of(strands, origin, task.afterTopic(), rights).strands()) {
       if (!strands.read(key, RecoveryRule::hasGivenUp)) {
@@ -90,14 +87,6 @@ public final class StrandComparison {
       }
     }
     return new Comparison.AskEnds(task.origin(), task.afterTopic(), RecoveryRule.digestOf(ends));
-  }
-
-  /** A later key with a log that has pruned nothing yet may be that of a replacement machine. */
-  private boolean mayHaveLostOwn() {
-    return hasGap(Gap.Cause.RESTORED)
-        || hasGap(Gap.Cause.LOST)
-        || (context.origins().apply(context.signer().id()).generation() > 0
-            && context.store().firstSequence() <= 1);
   }
 
   private boolean hasGap(Gap.Cause cause) {

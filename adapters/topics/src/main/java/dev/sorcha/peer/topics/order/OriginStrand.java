@@ -4,6 +4,7 @@ import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -211,7 +212,7 @@ public final class OriginStrand {
     if (next < header.firstNumber()) {
       ranges.add(new NumberRange(header.epoch(), next, header.firstNumber() - 1));
     }
-    return ranges;
+    return Collections.unmodifiableList(ranges);
   }
 
   /** A restored origin may follow an epoch that this node has had and forgotten. */

@@ -28,7 +28,7 @@ public record Placement(Kind kind, List<NumberRange> missing, boolean beganEarli
     }
   }
 
-  static final Placement LATE = new Placement(Kind.LATE, List.of());
+  public static final Placement LATE = new Placement(Kind.LATE, List.of());
   static final Placement REUSED = new Placement(Kind.REUSED, List.of());
 
   public Placement {

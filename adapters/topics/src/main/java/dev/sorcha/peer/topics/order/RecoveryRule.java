@@ -7,7 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides what a hub wants back from a leaf, and which envelopes the leaf offers for that. */
+/**
+ * Decides what a hub wants back from a leaf, and which envelopes the leaf offers for that.
+ *
+ * <p>Numbers decide where they can: of a known strand, the hub wants whatever it has not delivered.
+ * Times decide only at the beginning of a strand, where the hub may have delivered and forgotten
+ * messages. The leaf leaves an envelope out only if it is too old by both their clocks.
+ */
 public final class RecoveryRule {
 
   /**

@@ -32,6 +32,13 @@ public record VerifiedEnvelope(
     return row.receivedAt().toEpochMilli();
   }
 
+  /** A generation is a lower bound until the node has all statements about the member. */
+  public VerifiedEnvelope ofGenerationAtLeast(int known) {
+    return known <= generation
+        ? this
+        : new VerifiedEnvelope(row, identity, strand, key, known, header, count, verifiedAt);
+  }
+
   long lastNumber() {
     return header.firstNumber() + count - 1;
   }

@@ -139,10 +139,14 @@ public final class HoleJudge {
     waiting.planAll();
   }
 
-  /** An operator ends some waits. Returns the number of their messages. */
-  public long release(MessageSelection selection, Optional<PeerId> origin) throws StoreException {
+  /**
+   * An operator ends some waits for the envelopes up to a sequence. Returns the number of their
+   * messages.
+   */
+  public long release(MessageSelection selection, Optional<PeerId> origin, long through)
+      throws StoreException {
     planRound();
-    return waiting.release(selection, origin, needsIndexed);
+    return waiting.release(selection, origin, Math.min(through, needsIndexed));
   }
 
   /** Takes in answers, and protects envelopes from pruning. Returns whether more is to be done. */

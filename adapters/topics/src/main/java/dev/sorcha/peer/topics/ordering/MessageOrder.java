@@ -129,6 +129,10 @@ public final class MessageOrder {
                 || strands.mayBeForgotten(envelope.strand(), envelope.header().previousTime()));
     boolean isRecognisable = beganEarlier && remembersIdsFrom(envelope.header().previousTime());
     Placement inStrand = strands.deliver(envelope, beganEarlier, isRecognisable);
+    if (inStrand.kind() == Placement.Kind.REUSED && store.pages().isRefilled(envelope.sequence())) {
+      // The numbers are the envelope's own, so no machine was cloned.
+      inStrand = Placement.LATE;
+    }
     Placement placement = beganEarlier ? inStrand.asBegunEarlier() : inStrand;
     counter.onIndexed(envelope.count(), placement);
     entries.add(envelope, placement, Math.min(envelope.sequence(), waiting.firstSequence()));

@@ -147,7 +147,7 @@ final class PublicationRecovery {
     int keys = countedKeys;
     for (Delivery row : store.deliveriesAfter(uncounted.getLast().after(), PAGE_ROWS).reversed()) {
       if (row.from().isEmpty() && keys < RetryWindow.MIN_KEYS) {
-        keys += Math.max(1, ownEnvelope(row).map(it -> it.batches().size()).orElse(0));
+        keys += Math.max(1, ownEnvelope(row).map(Envelope::batchCount).orElse(0));
         oldest = row.receivedAt().isBefore(oldest) ? row.receivedAt() : oldest;
       }
     }

@@ -125,7 +125,7 @@ public final class BackupCommand extends Subcommand {
                 "transactions", manifest.transactions(),
                 "queued", manifest.queued(),
                 "files", manifest.files().stream().map(BackupManifest.Entry::name).toList()))
-        : "%s  %s  %s, %d of them waiting for peers"
+        : "%s  %s  %s, %d of them in the outbox"
             .formatted(
                 done,
                 target,

@@ -129,6 +129,8 @@ public final class RestoreCommand extends Subcommand {
     String service = console().environment().getOrDefault(SERVICE_FOLDER, "");
     return !service.isEmpty() && dataDir.toAbsolutePath().normalize().equals(Path.of(service))
         ? "'systemctl start sorcha-peer'"
-        : "'sorcha-peer run --data-dir " + CommandHints.word(dataDir) + "'";
+        : "'sorcha-peer run --data-dir "
+            + CommandHints.word(dataDir)
+            + "', adding the --config and other options of the old node";
   }
 }

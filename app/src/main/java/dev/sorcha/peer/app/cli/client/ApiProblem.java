@@ -63,6 +63,9 @@ public final class ApiProblem extends Exception {
       // The code for "not found" would tell a script that an item is absent.
       return ExitCode.REFUSED;
     }
+    if (isFromProxy() && (status == 502 || status == 504)) {
+      return status == 502 ? ExitCode.UNREACHABLE : ExitCode.TIMED_OUT;
+    }
     return switch (status) {
       case 404, 410 -> ExitCode.NOT_FOUND;
       case 503, 507 -> ExitCode.TRY_LATER;
@@ -90,6 +93,8 @@ public final class ApiProblem extends Exception {
               + "; 'sorcha-peer outbox' lists the waiting transactions with their reasons";
       case "DISK_LOW" -> "free space on the node's disk; accepted transactions are safe there";
       case "BUSY", "SHUTTING_DOWN", "TOO_MANY_STREAMS" -> "try again" + retryAfter();
+      case "VALIDATOR_ABSENT" ->
+          "'sorcha-peer health' says what the validator lacks; try again afterwards";
       case "NO_SUCH_DEAD_LETTER" ->
           "'sorcha-peer dead' lists all dead letters; 'sorcha-peer tx HASH' finds the transaction";
       case "NO_SUCH_SUBSCRIBER" -> "'sorcha-peer subscribers' lists all subscribers";
@@ -102,9 +107,16 @@ public final class ApiProblem extends Exception {
               + " names";
       case "CURSOR_AHEAD" -> "begin at the sequence that the node names, or export to a new file";
       case "READ_ONLY" ->
-          "submit to another node. If this one was removed, 'sorcha-peer health' says so; if it is"
-              + " read-only, remove ReadOnly from its Roles and restart it";
-      case "NO_SUCH_PATH" -> "this command needs a node of version 0.6.0 or later";
+          "submit at a full member. If this node was removed, 'sorcha-peer health' says so; if it"
+              + " is a read-only member, remove ReadOnly from its Roles and restart it";
+      case "NO_SUCH_PATH" ->
+          "this command needs a node of version 0.6.0 or later, and --api takes no path but a"
+              + " proxy's";
+      case "HTTP_413" -> "raise the proxy's limit for the size of a request";
+      case "HTTP_400" -> "if that address needs TLS, use https:// in --api";
+      case "HTTP_404" -> "check the port and the path in --api";
+      case "HTTP_502", "HTTP_503", "HTTP_504" ->
+          "check that the node is running, and that the proxy forwards to its API";
       case "BAD_HASH" -> "a hash has 64 hex digits; 'sorcha-peer hash FILE' prints it";
       default -> "";
     };

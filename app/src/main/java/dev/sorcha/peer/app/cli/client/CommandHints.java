@@ -23,7 +23,8 @@ public record CommandHints(String folder, String client) {
           "(?<!on the other node: 'sorcha-peer )"
               // The Debian service's user and folders have the same name as the program.
               + "(?<=(?:'|\\| |'sudo |'sudo -u \\S{1,64} )sorcha-peer )"
-              + "([a-z][a-z-]*)((?: [^'|>\\s]+)*)(?=[^']*'( on the authority| there\\b)?)");
+              + "([a-z][a-z-]*)((?: [^'|>\\s]+)*)"
+              + "(?=[^']*'( on (?:the authority|that |one )| at the owner| there\\b)?)");
 
   private static final Set<String> WITHOUT_NODE =
       Set.of(

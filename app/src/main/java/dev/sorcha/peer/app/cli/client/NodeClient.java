@@ -152,7 +152,12 @@ public final class NodeClient implements AutoCloseable {
         ByteBuffer.allocate(bodies.stream().mapToInt(body -> Integer.BYTES + body.length).sum());
     bodies.forEach(body -> request.putInt(body.length).put(body));
     JsonNode response =
-        json(send("POST", "/api/v1/transactions/batch", BYTES, bytes(request.array())));
+        json(
+            send(
+                "POST",
+                "/api/v1/transactions/batch" + custodyQuery,
+                BYTES,
+                bytes(request.array())));
     List<Optional<Accepted>> outcomes = new ArrayList<>(bodies.size());
     for (int i = 0; i < bodies.size(); i++) {
       JsonNode outcome = response.path(i);
@@ -345,13 +350,17 @@ public final class NodeClient implements AutoCloseable {
     return Instant.now().plus(clockSkew);
   }
 
-  /** Compares the clocks by the Date header, which has whole seconds only. */
-  private void compareClocks(Response response) {
-    Instant here = Instant.now();
+  /**
+   * Compares the clocks by the Date header, which has whole seconds only. The node may have set it
+   * at any time since the request was sent.
+   */
+  private void compareClocks(Instant sent, Response response) {
+    Instant received = Instant.now();
     response
         .field("Date")
         .flatMap(NodeClient::date)
-        .map(there -> Duration.between(here, there))
+        .filter(there -> there.isBefore(sent) || there.isAfter(received))
+        .map(there -> Duration.between(there.isBefore(sent) ? sent : received, there))
         .filter(difference -> difference.abs().compareTo(MIN_CLOCK_SKEW) > 0)
         .ifPresent(difference -> clockSkew = difference);
   }
@@ -420,8 +429,9 @@ public final class NodeClient implements AutoCloseable {
     Map<String, String> all = new HashMap<>(headers);
     all.put("Authorization", "Bearer " + token);
     try {
+      Instant sent = Instant.now();
       Response response = http.send(new Request(method, path, all, content), timeout, streaming);
-      compareClocks(response);
+      compareClocks(sent, response);
       if (response.status() / 100 == 2) {
         return response;
       }
@@ -460,7 +470,8 @@ public final class NodeClient implements AutoCloseable {
    */
   public static ApiProblem problem(int status, byte[] body, long retryAfterSeconds) {
     String code = "HTTP_" + status;
-    String detail = "the node answered with status " + status;
+    String detail =
+        "a proxy or another server answered in place of the node, with status " + status;
     try {
       ProblemJson problem = Document.parse(body, ProblemJson.class).value();
       String title = problem.title().isEmpty() ? detail : problem.title();

@@ -32,6 +32,11 @@ public final class OutboxClient {
 
   /** Returns the status of a transaction. */
   public Document<StatusJson> statusOf(TxId id) throws NodeUnreachable, ApiProblem {
+    return node.get("/api/v1/transactions/" + id.hex() + "/status?ask=false", StatusJson.class);
+  }
+
+  /** Returns the status with the answers of the linked peers, which takes up to two seconds. */
+  public Document<StatusJson> statusFromPeers(TxId id) throws NodeUnreachable, ApiProblem {
     return node.get("/api/v1/transactions/" + id.hex() + "/status", StatusJson.class);
   }
 

@@ -4,6 +4,7 @@ import dev.sorcha.peer.app.cli.terminal.Formats;
 import dev.sorcha.peer.client.internal.Trust;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -26,6 +27,12 @@ final class TlsProblem {
     }
     if (!(why instanceof SSLException)) {
       return Optional.empty();
+    }
+    if (why.getCause() instanceof SocketTimeoutException) {
+      return Optional.of(
+          api
+              + " accepts the connection but does not answer: the node may be frozen or"
+              + " overloaded");
     }
     CertificateException refusal = find(why, CertificateException.class);
     if (refusal instanceof Trust.OtherCertificate) {

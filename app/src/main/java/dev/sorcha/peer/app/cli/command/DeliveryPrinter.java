@@ -18,18 +18,28 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints a stream of deliveries until a count or a time is reached, and acknowledges each for a
- * named subscriber after it is written. The library's {@link Resumption} decides how it continues
- * after an interruption. An instance is used once.
+ * Prints a stream of deliveries until a count or a time is reached, and acknowledges them for a
+ * named subscriber after they are written. The library's {@link Resumption} decides how it
+ * continues after an interruption. An instance is used once.
  *
  * @param <T> the content of a delivery's event
  */
 public final class DeliveryPrinter<T> {
+
+  /** A stream that is silent for this long has no backlog. The time is a guess. */
+  private static final Duration PAUSE = Duration.ofMillis(2);
+
+  /** The longest wait for the acknowledgement at the end, if the node hangs. */
+  private static final Duration LAST_CALL = Duration.ofSeconds(2);
 
   private final Console console;
   private final NodeOptions node;
@@ -40,12 +50,14 @@ public final class DeliveryPrinter<T> {
   private final Gate gate;
   private final Resumption resumption;
   private final AtomicReference<@Nullable NodeClient> inUse = new AtomicReference<>();
-  private volatile boolean outputClosed;
+  private final WrittenDeliveries written;
+
+  /** Whether a signal or a closed output has ended the command. */
+  private volatile boolean isStopped;
+
   private String startQuery = "";
   private long seen;
-
-  /** The delivery that is written but not acknowledged, which the node may send again. */
-  private @Nullable Place unacknowledged;
+  private @Nullable Place lastShown;
 
   /** Where the first stream begins. */
   public sealed interface Start {
@@ -57,10 +69,14 @@ public final class DeliveryPrinter<T> {
   }
 
   /** Identifies a delivery. After a rewind, the same cursor is a new delivery. */
-  public record Place(Cursor cursor, long rewoundAt) {
+  public record Place(Cursor cursor, long rewoundAt, boolean isRetry) {
 
-    public static Place of(long sequence, String id, @Nullable Long rewoundAt) {
-      return new Place(new Cursor(sequence, id), Objects.requireNonNullElse(rewoundAt, 0L));
+    public static Place of(
+        long sequence, String id, @Nullable Long rewoundAt, @Nullable Boolean retry) {
+      return new Place(
+          new Cursor(sequence, id),
+          Objects.requireNonNullElse(rewoundAt, 0L),
+          Boolean.TRUE.equals(retry));
     }
   }
 
@@ -121,6 +137,7 @@ public final class DeliveryPrinter<T> {
     this.subscriber = subscriber;
     this.after = after;
     this.count = count;
+    this.written = new WrittenDeliveries(subscriber);
     this.resumption = new Resumption(subscriber != null, after != null);
   }
 
@@ -128,11 +145,11 @@ public final class DeliveryPrinter<T> {
   public int run(@Nullable Duration timeout)
       throws CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     Thread timer = timeout == null ? null : startTimer(timeout);
-    Thread reader =
-        OutputPipe.whenClosed(() -> {
-          outputClosed = true;
-          end();
-        });
+    Thread reader = OutputPipe.whenClosed(this::stop);
+    ExitDelay exit = new ExitDelay();
+    if (subscriber != null) {
+      exit.begin(this::stop, () -> {});
+    }
     try {
       return follow();
     } finally {
@@ -140,7 +157,30 @@ public final class DeliveryPrinter<T> {
       if (timer != null) {
         timer.interrupt();
       }
+      acknowledgeRest();
+      exit.end();
     }
+  }
+
+  /** Needs a new client, because the end of the command closes the one in use. */
+  private void acknowledgeRest() {
+    if (!written.needsAcknowledgement()) {
+      return;
+    }
+    Thread timer = startTimer(LAST_CALL);
+    try (NodeClient client = node.connect()) {
+      inUse.set(client);
+      written.acknowledge(client);
+    } catch (CommandFailed | NodeUnreachable | ApiProblem _) {
+      // The next reader gets these deliveries again.
+    } finally {
+      timer.interrupt();
+    }
+  }
+
+  private void stop() {
+    isStopped = true;
+    end();
   }
 
   /** Closes the client at the end of the time, which interrupts a pending read. */
@@ -207,7 +247,7 @@ public final class DeliveryPrinter<T> {
     @Override
     public void onMoved() {
       console.say("'" + subscriber + "' was moved; continuing at its new position");
-      unacknowledged = null;
+      written.onMoved();
     }
 
     @Override
@@ -228,7 +268,7 @@ public final class DeliveryPrinter<T> {
 
   /** Reads one stream. Returns true if the command is done, and false if the stream has ended. */
   private boolean read(NodeClient client)
-      throws IOException, CommandFailed, NodeUnreachable, ApiProblem {
+      throws IOException, CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
     if (!resumption.hasConnected()) {
       startAt(after != null ? new Start.After(after) : source.start(client));
     }
@@ -243,6 +283,7 @@ public final class DeliveryPrinter<T> {
         deliveries.readInitialId().ifPresent(sequence -> startAt(new Start.After(sequence)));
       }
       resumption.onConnected();
+      written.onNewStream();
       try {
         return print(client, deliveries);
       } catch (IllegalArgumentException malformed) {
@@ -283,7 +324,7 @@ public final class DeliveryPrinter<T> {
   }
 
   private int onTimeout() {
-    if (count == null || outputClosed) {
+    if (count == null || isStopped) {
       return ExitCode.OK;
     }
     console.say(seen + " of " + count + " arrived before the time-out");
@@ -291,10 +332,10 @@ public final class DeliveryPrinter<T> {
   }
 
   private boolean print(NodeClient client, EventStream deliveries)
-      throws IOException, CommandFailed, NodeUnreachable, ApiProblem {
-    for (Optional<EventStream.Event> event = deliveries.next();
+      throws IOException, CommandFailed, NodeUnreachable, ApiProblem, InterruptedException {
+    for (Optional<EventStream.Event> event = next(client, deliveries);
         event.isPresent();
-        event = deliveries.next()) {
+        event = next(client, deliveries)) {
       switch (event.get().type()) {
         // The next deliveries were pruned during the read: the same refusal as at the start.
         case "lagged" -> throw ended(410, event.get());
@@ -312,8 +353,12 @@ public final class DeliveryPrinter<T> {
       }
       T delivery = source.parse(event.get());
       Place place = source.placeOf(delivery);
-      if (!place.equals(unacknowledged)) {
+      if (!written.canWaitFor(place)) {
+        written.acknowledge(client);
+      }
+      if (!written.contains(place)) {
         source.show(client, delivery);
+        lastShown = place;
         seen++;
         resumption.onProgress();
       }
@@ -322,16 +367,44 @@ public final class DeliveryPrinter<T> {
         return true;
       }
       resumption.advanceTo(place.cursor());
-      if (subscriber != null) {
-        unacknowledged = place;
-        client.acknowledge(subscriber, place.cursor().sequence(), place.rewoundAt());
-        unacknowledged = null;
-      }
-      if (count != null && seen >= count) {
+      written.add(place);
+      if (count != null && seen >= count && place.equals(lastShown)) {
+        written.acknowledge(client);
         return true;
       }
     }
     return false;
+  }
+
+  /** Returns the next event. Unless a delivery follows at once, it first acknowledges. */
+  private Optional<EventStream.Event> next(NodeClient client, EventStream deliveries)
+      throws IOException, NodeUnreachable, ApiProblem, InterruptedException {
+    if (!written.needsAcknowledgement()) {
+      return deliveries.next();
+    }
+    Future<Optional<EventStream.Event>> read = deliveries.beginNext();
+    try {
+      if (!isDeliverySoon(read)) {
+        written.acknowledge(client);
+      }
+      return read.get();
+    } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof IOException lost) {
+        throw lost;
+      }
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  private boolean isDeliverySoon(Future<Optional<EventStream.Event>> read)
+      throws InterruptedException {
+    try {
+      return read.get(PAUSE.toNanos(), TimeUnit.NANOSECONDS)
+          .filter(event -> event.type().equals(source.eventType()))
+          .isPresent();
+    } catch (TimeoutException | ExecutionException _) {
+      return false;
+    }
   }
 
   private void onGap(NodeClient client, GapJson gap) throws NodeUnreachable, ApiProblem {

@@ -4,11 +4,16 @@ import dev.sorcha.peer.app.cli.client.ApiProblem;
 import dev.sorcha.peer.app.cli.client.NodeClient;
 import dev.sorcha.peer.app.cli.client.NodeUnreachable;
 import dev.sorcha.peer.app.cli.terminal.CommandFailed;
+import dev.sorcha.peer.app.cli.terminal.Formats;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** A command for one node, which the user selects with {@link NodeOptions}. */
 public abstract class NodeCommand extends Subcommand {
+
+  /** A notice can list all patterns of a leaf. */
+  private static final int MAX_NOTICE_LENGTH = 65_536;
 
   private @Nullable NodeClient client;
 
@@ -48,6 +53,13 @@ public abstract class NodeCommand extends Subcommand {
         client.close();
         client = null;
       }
+    }
+  }
+
+  /** Repeats the consequences that a node has reported for an action. */
+  protected final void say(@Nullable List<String> notices) {
+    if (notices != null) {
+      notices.forEach(it -> console().say(hints().in(Formats.sanitize(it, MAX_NOTICE_LENGTH))));
     }
   }
 }

@@ -10,6 +10,8 @@ import dev.sorcha.peer.app.cli.terminal.ExitCode;
 import dev.sorcha.peer.app.cli.terminal.Formats;
 import dev.sorcha.peer.base.config.ConfigException;
 import dev.sorcha.peer.base.config.Configuration;
+import dev.sorcha.peer.base.config.NodeSettings;
+import dev.sorcha.peer.node.StartChecks;
 import dev.sorcha.peer.node.health.ConfigWarnings;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -29,8 +31,8 @@ import picocli.CommandLine.Mixin;
       "",
       "The options are those of 'run'. The command uses its own environment: run it as the service"
           + " does. Exit status 0: valid, perhaps with warnings; 78: 'run' would refuse it.",
-      "Warnings name files, certificates, folders and ports that this machine lacks, and values"
-          + " that harm the node. The command asks no other machine."
+      "Warnings name expiring certificates, ports in use, and values that harm the node. The"
+          + " command changes no file, and asks no other machine."
     })
 final class ConfigCheckCommand extends Subcommand {
 
@@ -42,15 +44,15 @@ final class ConfigCheckCommand extends Subcommand {
   protected int run() {
     try {
       Configuration configuration = options.configuration(console().environment()).current();
-      List<String> warnings = new ArrayList<>();
-      options.unnamedDataFolder(configuration).ifPresent(warnings::add);
-      warnings.addAll(
-          ConfigWarnings.of(
-              configuration.settings(),
-              isRunning(configuration.settings().dataDir()),
-              InstantSource.system()));
-      print(List.of(), warnings, configuration.ignored());
-      return ExitCode.OK;
+      NodeSettings settings = configuration.settings();
+      List<String> errors = new ArrayList<>();
+      options.unnamedDataFolder(configuration).ifPresent(errors::add);
+      errors.addAll(StartChecks.refusals(settings, InstantSource.system()));
+      print(
+          errors,
+          ConfigWarnings.of(settings, isRunning(settings.dataDir()), InstantSource.system()),
+          configuration.ignored());
+      return errors.isEmpty() ? ExitCode.OK : ExitCode.CONFIG;
     } catch (ConfigException wrong) {
       print(wrong.problems(), List.of(), List.of());
       return ExitCode.CONFIG;

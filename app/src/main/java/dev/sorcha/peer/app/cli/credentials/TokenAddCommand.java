@@ -36,7 +36,8 @@ final class TokenAddCommand extends Subcommand {
       names = "--rights",
       paramLabel = "RIGHTS",
       required = true,
-      description = "One or more of read,submit,operate,publish:TOPIC,read:TOPIC,subscriber:NAME.")
+      description =
+          "One or more of read,submit,validate,operate,publish:TOPIC,read:TOPIC,subscriber:NAME.")
   private String rights = "";
 
   @Mixin private TextOutput output = new TextOutput();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
       "  sorcha-peer token list",
       "  sorcha-peer token rm till",
       "",
-      "A running node applies each change within 2 s."
+      "A running node accepts a new token at once, and refuses a removed one within 2 s."
     })
 public final class TokenCommand extends CommandGroup {
 

@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,22 +44,11 @@ import picocli.CommandLine.Parameters;
       "Applications get the transactions like those of peers. Connected nodes begin to fetch them"
           + " within a minute.",
       "",
-      "Each transaction is compared with its hash. Damaged ones are reported and left out, and exit"
-          + " status 1 says that some are missing. Run the same command again to continue an"
-          + " interrupted import."
+      "Each transaction is compared with its hash. Damaged and invalid ones are reported and left"
+          + " out, and exit status 1 says that some are missing. Run the same command again to"
+          + " continue an interrupted import."
     })
 public final class ImportCommand extends NodeCommand {
-
-  /** The limits of one request. A single larger transaction is sent alone. */
-  private static final int MAX_BATCH_SIZE = 1_024;
-
-  private static final int MAX_BATCH_BYTES = 8 << 20;
-
-  /** The codes of temporary errors. */
-  private static final Set<String> BUSY = Set.of("BUSY", "QUEUE_FULL");
-
-  /** The attempts take at least a minute. */
-  private static final int MAX_ATTEMPTS = 60;
 
   /** This many damaged parts are described. Further ones are only counted. */
   private static final int MAX_DESCRIBED = 10;
@@ -96,6 +84,7 @@ public final class ImportCommand extends NodeCommand {
   private long stored;
   private long known;
   private long tooLarge;
+  private long invalid;
   private long damaged;
 
   @Override
@@ -118,7 +107,9 @@ public final class ImportCommand extends NodeCommand {
     }
     long missing = end.map(all -> Math.max(all.count() - read, 0)).orElse(damaged);
     summary(missing, end.isPresent());
-    return missing == 0 && tooLarge == 0 && end.isPresent() ? ExitCode.OK : ExitCode.FAILED;
+    return missing == 0 && tooLarge == 0 && invalid == 0 && end.isPresent()
+        ? ExitCode.OK
+        : ExitCode.FAILED;
   }
 
   private Optional<Part.End> read(NodeClient client, TransactionReader source)
@@ -131,8 +122,7 @@ public final class ImportCommand extends NodeCommand {
       switch (part.get()) {
         case Part.Entry entry -> {
           int size = entry.transaction().size();
-          if (batch.size() == MAX_BATCH_SIZE
-              || (bytes + size > MAX_BATCH_BYTES && !batch.isEmpty())) {
+          if (ImportParts.isFull(batch.size(), bytes, size)) {
             send(client, source.head(), batch, progress);
             batch.clear();
             bytes = 0;
@@ -166,7 +156,7 @@ public final class ImportCommand extends NodeCommand {
       throws IOException, NodeUnreachable, ApiProblem {
     ByteArrayOutputStream part = new ByteArrayOutputStream();
     TransactionWriter.begin(part, head).end(end.through(), 0);
-    var _ = store(client, part.toByteArray());
+    var _ = ImportParts.store(client, part.toByteArray(), offersOld);
   }
 
   private void sendStatements(NodeClient client, FileHead head, List<String> signed)
@@ -174,7 +164,7 @@ public final class ImportCommand extends NodeCommand {
     if (!signed.isEmpty() && !hasSentStatements) {
       ByteArrayOutputStream part = new ByteArrayOutputStream();
       TransactionWriter.begin(part, head).addStatements(signed);
-      var _ = store(client, part.toByteArray());
+      var _ = ImportParts.store(client, part.toByteArray(), offersOld);
       hasSentStatements = true;
     }
   }
@@ -208,37 +198,15 @@ public final class ImportCommand extends NodeCommand {
       writer.add(entry.sequence(), entry.receivedAt(), entry.transaction());
     }
 
-    ImportJson.Imported response = store(client, part.toByteArray());
+    ImportJson.Imported response = ImportParts.store(client, part.toByteArray(), offersOld);
     stored += response.stored();
     known += response.known();
     old += response.old();
     tooLarge += response.tooLarge();
+    invalid += response.invalid();
     warnOfPruning(response);
     progress.say(() ->
         file + ": " + Formats.count(read, "transaction") + " read, " + (stored - known) + " new");
-  }
-
-  /** An import is long enough to meet a moment in which the node is busy. */
-  private ImportJson.Imported store(NodeClient client, byte[] part)
-      throws NodeUnreachable, ApiProblem {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return client.importPart(part, offersOld);
-      } catch (ApiProblem busy) {
-        if (attempt == MAX_ATTEMPTS || !BUSY.contains(busy.code())) {
-          throw busy;
-        }
-        pause(busy.retryAfterSeconds().orElse(1));
-      }
-    }
-  }
-
-  private static void pause(long seconds) {
-    try {
-      Thread.sleep(Duration.ofSeconds(seconds));
-    } catch (InterruptedException stopping) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** Says once that the node prunes what it has just imported. */
@@ -268,14 +236,24 @@ public final class ImportCommand extends NodeCommand {
           .print(
               CliJson.line(
                   Map.of(
-                      "schema", "import/v1",
-                      "file", file,
-                      "stored", stored,
-                      "known", known,
-                      "old", old,
-                      "tooLarge", tooLarge,
-                      "damaged", missing,
-                      "complete", complete)));
+                      "schema",
+                      "import/v1",
+                      "file",
+                      file,
+                      "stored",
+                      stored,
+                      "known",
+                      known,
+                      "old",
+                      old,
+                      "tooLarge",
+                      tooLarge,
+                      "invalid",
+                      invalid,
+                      "damaged",
+                      missing,
+                      "complete",
+                      complete)));
     } else {
       console()
           .print(
@@ -297,6 +275,14 @@ public final class ImportCommand extends NodeCommand {
                   + (tooLarge == 1 ? " exceeds" : " exceed")
                   + " this node's limit: raise"
                   + " TransactionDistribution.MaxTransactionSize and import the file again");
+    }
+    if (invalid > 0) {
+      console()
+          .say(
+              "the validator has rejected "
+                  + Formats.count(invalid, "transaction")
+                  + "; "
+                  + hints().in("'sorcha-peer invalid' shows why"));
     }
     if (!complete) {
       console()

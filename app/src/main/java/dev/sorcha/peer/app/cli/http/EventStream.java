@@ -6,6 +6,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /**
  * Reads server-sent events (HTML standard, 9.2.6). It skips comments, which only keep the
@@ -18,7 +20,7 @@ public final class EventStream implements AutoCloseable {
 
   private final InputStream in;
   private final LineReader lines;
-  private OptionalLong passedThrough = OptionalLong.empty();
+  private volatile OptionalLong passedThrough = OptionalLong.empty();
 
   public EventStream(InputStream in) {
     this(in, MAX_LINE_BYTES);
@@ -96,6 +98,13 @@ public final class EventStream implements AutoCloseable {
       }
     }
     return Optional.empty();
+  }
+
+  /** Begins to read the next event on another thread, which the end of the stream stops. */
+  public Future<Optional<Event>> beginNext() {
+    FutureTask<Optional<Event>> read = new FutureTask<>(this::next);
+    Thread.startVirtualThread(read);
+    return read;
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.app.cli.http;
 
-import java.io.BufferedInputStream;
+import dev.sorcha.peer.app.input.LineBuffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,14 +9,14 @@ import java.util.Optional;
 /** Splits a stream of bytes into lines. Only the line feed is removed. Holds one line at a time. */
 public final class LineReader {
 
-  private final InputStream in;
+  private final LineBuffer in;
   private final int maxBytes;
 
   /**
    * @param maxBytes size of the longest accepted line
    */
   public LineReader(InputStream in, int maxBytes) {
-    this.in = new BufferedInputStream(in, 65_536);
+    this.in = new LineBuffer(in, '\n');
     this.maxBytes = maxBytes;
   }
 
@@ -41,6 +41,7 @@ public final class LineReader {
         throw new LineTooLong(maxBytes);
       }
       line.write(b);
+      in.moveTo(line, maxBytes);
     }
     return Optional.of(line.toByteArray());
   }

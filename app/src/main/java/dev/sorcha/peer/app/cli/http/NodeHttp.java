@@ -30,6 +30,7 @@ import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
@@ -42,8 +43,8 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to one node with HttpCore, without redirects, proxies and retries. Any thread may
- * use and close it.
+ * Sends requests to one node with HttpCore, without redirects and proxies. It repeats only a
+ * request that was refused for its {@code Expect} field. Any thread may use and close it.
  *
  * <p>It opens the sockets itself, because HttpCore's pool would obey the JVM's SOCKS settings, and
  * would read an endless response to its end before closing it.
@@ -107,6 +108,7 @@ public final class NodeHttp implements AutoCloseable {
   /**
    * Creates a client that has no connection yet.
    *
+   * @param server its path, if any, precedes each target
    * @param tls null for {@code http}
    */
   public NodeHttp(URI server, @Nullable SSLSocketFactory tls) {
@@ -122,11 +124,22 @@ public final class NodeHttp implements AutoCloseable {
    * @throws SocketTimeoutException if the server may have got the request, but does not answer
    */
   public Response send(Request request, Duration timeout, boolean streaming) throws IOException {
+    Response response = send(request, timeout, streaming, true);
+    if (response.status() != HttpStatus.SC_EXPECTATION_FAILED) {
+      return response;
+    }
+    // A proxy has refused the Expect field, and has passed nothing on (RFC 9110, 10.1.1).
+    response.body().close();
+    return send(request, timeout, streaming, false);
+  }
+
+  private Response send(Request request, Duration timeout, boolean streaming, boolean mayAsk)
+      throws IOException {
     Connection connection = connection();
     Socket socket = connection.socket();
     try {
       socket.setSoTimeout((int) timeout.toMillis());
-      ClassicHttpRequest message = message(request, socket, timeout);
+      ClassicHttpRequest message = message(request, socket, timeout, mayAsk);
       HttpCoreContext context = HttpCoreContext.create();
       ClassicHttpResponse response = executor.execute(message, connection.http(), context);
       if (streaming) {
@@ -148,8 +161,10 @@ public final class NodeHttp implements AutoCloseable {
     }
   }
 
-  private ClassicHttpRequest message(Request request, Socket socket, Duration timeout) {
-    var message = new BasicClassicHttpRequest(request.method(), null, null, request.target());
+  private ClassicHttpRequest message(
+      Request request, Socket socket, Duration timeout, boolean mayAsk) {
+    String target = server.getRawPath().replaceFirst("/$", "") + request.target();
+    var message = new BasicClassicHttpRequest(request.method(), null, null, target);
     message.addHeader(
         "Host", server.getHost() + (server.getPort() < 0 ? "" : ":" + server.getPort()));
     request.fields().forEach(message::addHeader);
@@ -158,7 +173,9 @@ public final class NodeHttp implements AutoCloseable {
       message.addHeader("Content-Length", content.getContentLength());
       message.setEntity(content);
       if (content.getContentLength() > EXPECT_CONTINUE_BYTES) {
-        message.addHeader("Expect", "100-continue");
+        if (mayAsk) {
+          message.addHeader("Expect", "100-continue");
+        }
         message.setEntity(timed(content, socket, timeout));
       }
     }

@@ -1,6 +1,6 @@
 package dev.sorcha.peer.app.cli.monitor;
 
-import dev.sorcha.peer.api.model.SessionJson;
+import dev.sorcha.peer.api.model.dashboard.SessionJson;
 import dev.sorcha.peer.app.cli.client.ApiProblem;
 import dev.sorcha.peer.app.cli.client.NodeUnreachable;
 import dev.sorcha.peer.app.cli.command.NodeCommand;

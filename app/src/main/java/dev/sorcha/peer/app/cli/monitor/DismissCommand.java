@@ -31,7 +31,7 @@ public final class DismissCommand extends NodeCommand {
 
   @Parameters(
       paramLabel = "CODE",
-      description = "history.lost, delivery.gap or delivery.uncertain.")
+      description = "history.lost, history.incomplete, delivery.gap or delivery.uncertain.")
   private String code = "";
 
   @Mixin private TextOutput output = new TextOutput();
@@ -48,7 +48,7 @@ public final class DismissCommand extends NodeCommand {
         client()
             .post(
                 "/api/v1/health/dismiss",
-                new RequestJson.DismissRequest(code),
+                new RequestJson.DismissRequest(code, null),
                 HealthJson.Dismissal.class);
     console().print(output.isJson() ? response : text(response.value()));
     return ExitCode.OK;

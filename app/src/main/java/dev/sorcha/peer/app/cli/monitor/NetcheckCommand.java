@@ -139,7 +139,9 @@ public final class NetcheckCommand extends NodeCommand {
             .filter(route -> !route.carrier().isEmpty())
             .map(AddressJson.PeerConnection::fix)
             .findFirst()
-            .orElse("give it a hub as a bootstrap node; 'sorcha-peer health' says why dials fail");
+            .orElse(
+                "check that it has a hub as a bootstrap node; 'sorcha-peer health' says why dials"
+                    + " fail");
     return new Verdict(false, "This node has opened no stream to a peer.", fix);
   }
 

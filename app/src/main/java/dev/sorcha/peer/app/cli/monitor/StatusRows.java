@@ -222,7 +222,7 @@ final class StatusRows {
                   + " % done, "
                   + Formats.count(history.end() - history.reached(), "transaction")
                   + " to go";
-          case "complete" -> "complete";
+          case "partial" -> "incomplete";
           default -> phase;
         };
     long fetched = history.transactions();

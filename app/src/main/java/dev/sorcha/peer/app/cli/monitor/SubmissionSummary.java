@@ -47,6 +47,12 @@ public final class SubmissionSummary {
       return String.join("; ", parts);
     }
 
+    if (own.discarded() > 0) {
+      return Formats.count(own.safe(), "transaction")
+          + " confirmed, "
+          + own.discarded()
+          + " discarded";
+    }
     Contents accepted = Counts.orTransactions(own.acceptedContents(), own.accepted());
     return own.accepted() == 0
         ? "none since the start"

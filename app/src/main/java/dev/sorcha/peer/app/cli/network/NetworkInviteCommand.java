@@ -101,32 +101,13 @@ final class NetworkInviteCommand extends AuthorityCommand {
             replace ? true : null,
             rights.receive(),
             rights.publish());
-    OpenInvitations open = new OpenInvitations(client());
     Document<InvitationJson.Invited> response =
         client().post("/api/v1/network/invitations", request, InvitationJson.Invited.class);
     switch (output.format()) {
       case TEXT -> console().print(Cells.text(response.value().invitation()));
       case JSON -> console().print(response);
     }
-    if (replace) {
-      console()
-          .say(
-              "the keys of "
-                  + Cells.text(name)
-                  + " are retired; it must join again with this invitation");
-    }
-    open.withdrawalNotices(
-            replace
-                ? "because the old machine may know it; issue a new one if you need it"
-                : "because the new one replaces it")
-        .forEach(console()::say);
-    if (response.value().restoredAt() != null) {
-      console()
-          .say(
-              "this authority was restored from a backup, so names given after the backup may be"
-                  + " unknown to it; before you pass this invitation on, make sure that no machine"
-                  + " has its name, because both would get the same topics");
-    }
+    say(response.value().notices());
     return ExitCode.OK;
   }
 }

@@ -39,7 +39,6 @@ final class NetworkRemoveCommand extends AuthorityCommand {
 
   @Override
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
-    OpenInvitations open = new OpenInvitations(client());
     Document<NetworkJson.Removed> response =
         client()
             .post(
@@ -53,8 +52,7 @@ final class NetworkRemoveCommand extends AuthorityCommand {
               .print("removed  " + Cells.text(removed.name()) + "  " + Cells.text(removed.id()));
       case JSON -> console().print(response);
     }
-    open.withdrawalNotices("because the removed member may know it; issue a new one if you need it")
-        .forEach(console()::say);
+    say(response.value().notices());
     return ExitCode.OK;
   }
 }

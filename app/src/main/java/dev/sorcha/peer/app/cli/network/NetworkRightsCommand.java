@@ -1,6 +1,5 @@
 package dev.sorcha.peer.app.cli.network;
 
-import dev.sorcha.peer.api.model.InvitationJson;
 import dev.sorcha.peer.api.model.NetworkJson;
 import dev.sorcha.peer.app.cli.client.ApiProblem;
 import dev.sorcha.peer.app.cli.client.NodeClient;
@@ -14,9 +13,7 @@ import dev.sorcha.peer.app.cli.terminal.ExitCode;
 import dev.sorcha.peer.app.cli.terminal.Formats;
 import java.util.List;
 import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -58,46 +55,9 @@ final class NetworkRightsCommand extends AuthorityCommand {
                   rights.request(operator()),
                   NetworkJson.ChangedRights.class);
       print(change, change.value().members());
-      explain(change.value());
+      say(change.value().notices());
     }
     return ExitCode.OK;
-  }
-
-  private void explain(NetworkJson.ChangedRights change) {
-    change.differences().forEach(it -> console().say(Cells.text(it.name()) + ": " + describe(it)));
-    if (change.differences().stream().anyMatch(it -> !it.added().receive().isEmpty())) {
-      console().say("stored messages of the added topics will arrive too, including old commands");
-    }
-    for (InvitationJson.Invitation wider : change.widerInvitations()) {
-      NetworkJson.Rights granted = Objects.requireNonNull(wider.rights());
-      console()
-          .say(
-              hints()
-                  .in(
-                      "the open invitation for %s still grants more (receive %s; publish %s); end it with 'sorcha-peer network withdraw %s'"
-                          .formatted(
-                              Cells.text(wider.name()),
-                              cell(granted.receive()),
-                              cell(granted.publish()),
-                              Cells.text(wider.id()))));
-    }
-  }
-
-  private static String describe(NetworkJson.RightsDifference difference) {
-    String text =
-        Stream.of(
-                describe("receive", difference.added().receive(), difference.removed().receive()),
-                describe("publish", difference.added().publish(), difference.removed().publish()))
-            .filter(it -> !it.isEmpty())
-            .collect(Collectors.joining("; "));
-    return text.isEmpty() ? "unchanged" : text;
-  }
-
-  private static String describe(String right, List<String> added, List<String> removed) {
-    StringJoiner text = new StringJoiner(" ", right + " ", "").setEmptyValue("");
-    added.forEach(pattern -> text.add("+" + Cells.text(pattern)));
-    removed.forEach(pattern -> text.add("-" + Cells.text(pattern)));
-    return text.toString();
   }
 
   private void print(Document<?> response, List<NetworkJson.Row> members) {

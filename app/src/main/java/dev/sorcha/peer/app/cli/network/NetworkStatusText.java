@@ -11,10 +11,13 @@ import dev.sorcha.peer.base.facts.Contents;
 import dev.sorcha.peer.core.model.PeerName;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +35,10 @@ final class NetworkStatusText {
       List.of("NAME", "ID", "STATE", "LAST SEEN");
 
   private static final int MAX_NAMED = 10;
+
+  private static final DateTimeFormatter ISSUED =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
 
   /** A self-signed certificate ends in the year 9999, which means that it does not expire. */
   private static final Duration NO_EXPIRY = Duration.ofDays(1_000 * 365);
@@ -220,10 +227,18 @@ final class NetworkStatusText {
                 fromSummary(
                     member, summary -> summary.historyRemaining() > 0 ? "fetches history" : ""),
             member ->
-                overview.sharing() && !isAtLeaf && member.summary() == null ? "no summary" : "");
+                overview.sharing() && !isAtLeaf && member.summary() == null && !isRevoked(member)
+                    ? "no summary"
+                    : "");
     for (Function<Member, String> mark : marks) {
       byValue(mark).forEach((label, members) -> rows.add(List.of(label, names(members))));
     }
+    NetworkStatusJson.Archives archives = overview.archives();
+    if (archives != null) {
+      rows.add(List.of("archives", agreement(archives)));
+    }
+    rows.addAll(revocationLists());
+    overview.tables().forEach(table -> rows.addAll(versions(table)));
     if (isAtLeaf) {
       rows.add(List.of("note", "A leaf sees only its hubs. Ask a hub about the other members."));
     } else if (!overview.sharing()) {
@@ -234,6 +249,62 @@ final class NetworkStatusText {
                   + " 'sorcha-peer peers' shows the connections of this node."));
     }
     return rows;
+  }
+
+  /** Says which version of one of this node's tables each site last reported. */
+  private List<List<String>> versions(NetworkStatusJson.OwnTable table) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("table", Cells.text(table.topic()) + ", version " + table.version()));
+    for (NetworkStatusJson.Sites sites : table.sites()) {
+      String state = Cells.text(sites.state());
+      rows.add(
+          List.of(
+              "",
+              "  "
+                  + state
+                  + (sites.version() == null || state.equals("same") ? "" : " " + sites.version())
+                  + (sites.incomplete() ? ", incomplete" : "")
+                  + ": "
+                  + names(sites.members().stream().map(overview.members()::get).toList())));
+    }
+    return rows;
+  }
+
+  private static String agreement(NetworkStatusJson.Archives archives) {
+    return switch (archives.state()) {
+      case "same" -> String.format(Locale.ROOT, "same through %,d", archives.sameThrough());
+      case "different" -> "differ";
+      default -> "not compared yet";
+    };
+  }
+
+  /** Names the members that have each list. It says nothing of those without a summary. */
+  private List<List<String>> revocationLists() {
+    Map<String, List<Member>> holders = new TreeMap<>();
+    List<Member> reporting = listed.stream().filter(it -> it.summary() != null).toList();
+    for (Member member : reporting) {
+      Objects.requireNonNull(member.summary()).revocationLists().stream()
+          .map(it ->
+              Formats.sanitize(it.issuer(), 24)
+                  + ", "
+                  + ISSUED.format(Instant.ofEpochMilli(it.issuedAt())))
+          .distinct()
+          .forEach(list -> holders.computeIfAbsent(list, _ -> new ArrayList<>()).add(member));
+    }
+    List<Member> without =
+        reporting.stream()
+            .filter(it -> Objects.requireNonNull(it.summary()).revocationLists().isEmpty())
+            .toList();
+    if (!holders.isEmpty() && !without.isEmpty()) {
+      holders.put("no list", without);
+    }
+    return holders.entrySet().stream()
+        .map(it -> List.of("revocations", it.getKey() + ": " + names(it.getValue())))
+        .toList();
+  }
+
+  private static boolean isRevoked(Member member) {
+    return member.state().equals("revoked");
   }
 
   private static String fromSummary(Member member, Function<Summary, String> value) {
@@ -253,7 +324,8 @@ final class NetworkStatusText {
   }
 
   private String names(List<Member> members) {
-    if (members.size() > 1 && members.size() == overview.members().size()) {
+    if (members.size() > 1
+        && members.size() == overview.members().stream().filter(it -> !isRevoked(it)).count()) {
       return "all members";
     }
     int more = members.size() - MAX_NAMED;

@@ -79,8 +79,9 @@ final class NetworkTakeOverCommand extends NodeCommand {
       case TEXT -> print(response.value());
       case JSON -> console().print(response);
     }
-    open.withdrawalNotices("because it works only with the previous authority; issue it again")
-        .forEach(console()::say);
+    say(
+        open.withdrawalNotices(
+            "because it works only with the previous authority; issue it again"));
     return ExitCode.OK;
   }
 

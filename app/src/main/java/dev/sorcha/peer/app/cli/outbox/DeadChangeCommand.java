@@ -37,11 +37,15 @@ abstract sealed class DeadChangeCommand extends NodeCommand {
     }
   }
 
+  private static final String STILL_SPREADS =
+      "peers can still fetch a discarded transaction until this node prunes it";
+
   /** Discards dead letters. */
   @Command(
       name = "discard",
-      description = "Discard dead letters: they will not reach the network.",
+      description = "Discard dead letters: the outbox no longer offers them.",
       footer = {
+        "Discarding takes nothing back: " + STILL_SPREADS + ".",
         "The node logs each discarded transaction. Run 'sorcha-peer dead export' first to keep"
             + " them.",
         "Applications of this node have already received them. Submitting the same bytes again is a"
@@ -96,6 +100,9 @@ abstract sealed class DeadChangeCommand extends NodeCommand {
     List<String> targets = targets(outbox.deadLetters(reason));
     int changed = dryRun ? targets.size() : outbox.change(verb, targets);
     print(changed);
+    if (this instanceof Discard && changed > 0 && !output.isJson()) {
+      console().say(STILL_SPREADS);
+    }
     return changed == targets.size() ? ExitCode.OK : ExitCode.FAILED;
   }
 

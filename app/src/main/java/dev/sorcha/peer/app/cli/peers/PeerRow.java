@@ -92,7 +92,7 @@ record PeerRow(Document<PeerJson.Peer> document) {
     return switch (state()) {
       case "online", "slow" -> 0;
       case "silent" -> 1;
-      case "failing" -> 2;
+      case "failing", "refused" -> 2;
       case "gone" -> 3;
       case "left" -> 4;
       default -> 5;
@@ -165,7 +165,7 @@ record PeerRow(Document<PeerJson.Peer> document) {
 
   /** The node forgets when it reached a peer that has left its table. */
   private String reached(Instant now) {
-    boolean isAbsent = List.of("gone", "left").contains(peer().state());
+    boolean isAbsent = List.of("gone", "left", "revoked").contains(peer().state());
     return isAbsent ? "-" : relative(peer().reachedAt(), now);
   }
 
@@ -175,9 +175,10 @@ record PeerRow(Document<PeerJson.Peer> document) {
     String words =
         switch (state) {
           case "failing" -> "failing " + peer().failures() + " of " + failureThreshold;
+          case "refused" -> "refused, too old";
           case "silent" ->
               "silent" + Cells.time(peer().since()).map(since -> " " + age(since, now)).orElse("");
-          case "gone", "left" ->
+          case "gone", "left", "revoked" ->
               state
                   + Cells.time(peer().since())
                       .map(since -> " " + Formats.relative(since, now))

@@ -48,6 +48,8 @@ import picocli.CommandLine.Option;
       "failing     did not answer: 2/3 are consecutive failures and their limit",
       "gone        disappeared without a goodbye; the node retries it for 30 days",
       "left        said goodbye when it was stopped",
+      "revoked     its authority has revoked its certificate",
+      "refused     runs a version that is too old for a link",
       "unverified  reported by other peers, but not reached since this node started",
       "",
       "A name such as \"lab\"? was chosen by the peer, and no authority certified it.",
@@ -109,6 +111,8 @@ public final class PeersCommand extends WatchableCommand {
     FAILING,
     GONE,
     LEFT,
+    REVOKED,
+    REFUSED,
     UNVERIFIED;
 
     @Override
@@ -178,9 +182,13 @@ public final class PeersCommand extends WatchableCommand {
   }
 
   private static String noPeers(NodeClient client) throws NodeUnreachable, ApiProblem {
-    return client.status().value().memberName().isEmpty()
+    var status = client.status().value();
+    if (!status.memberName().isEmpty()) {
+      return "the node knows no peers: 'sorcha-peer members' lists the members of its network";
+    }
+    return status.state().equals("standalone")
         ? "the node knows no peers: name a first one with 'sorcha-peer run --bootstrap HOST:PORT'"
-        : "the node knows no peers: 'sorcha-peer members' lists the members of its network";
+        : "the node knows no peers: 'sorcha-peer health' says why it reaches none";
   }
 
   private void print(List<BanRow> bans, Instant now) {

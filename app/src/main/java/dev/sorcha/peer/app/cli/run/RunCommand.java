@@ -74,7 +74,8 @@ public final class RunCommand extends Subcommand {
       converter = PurposeConverter.class,
       description =
           "Confirm that the node gives up what its data folder was used for: archive,"
-              + " private-network, members-only, allow-list or trusted-cas. Needed for one start.")
+              + " private-network, members-only, allow-list, trusted-cas or validation. Needed for"
+              + " one start.")
   private List<Purpose> drop = new ArrayList<>();
 
   /** Reads a value of {@code --drop}. */

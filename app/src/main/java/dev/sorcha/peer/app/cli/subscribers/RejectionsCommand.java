@@ -73,6 +73,7 @@ abstract class RejectionsCommand extends SubscriberCommand {
         client().post(path("rejections/" + route), request, RejectionJson.Changed.class);
     int count = response.value().count();
     console().print(output.isJson() ? response : done + "  " + Formats.count(count, "item"));
+    say(response.value().notices());
     if (count < wanted.size()) {
       throw new CommandFailed(
           ExitCode.NOT_FOUND,

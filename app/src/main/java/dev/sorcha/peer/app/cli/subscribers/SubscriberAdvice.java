@@ -7,6 +7,7 @@ import dev.sorcha.peer.app.cli.terminal.Cells;
 import dev.sorcha.peer.app.cli.terminal.Counts;
 import dev.sorcha.peer.app.cli.terminal.Formats;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Says what holds a subscriber up, and which commands help. */
 final class SubscriberAdvice {
@@ -16,7 +17,18 @@ final class SubscriberAdvice {
 
   /** Whether it makes no progress, or its handler has failed on the next item. */
   static boolean isHeldUp(SubscriberJson.Row row) {
-    return row.next() != null && (row.state().equals("stuck") || row.failure() != null);
+    return row.next() != null
+        && row.skipped() == 0
+        && (row.state().equals("stuck") || row.failure() != null);
+  }
+
+  /** Returns the advice for a handler that may still hang on a skipped item. */
+  static Optional<String> afterSkip(SubscriberJson.Row row) {
+    return row.skipped() == 0 || !row.state().equals("stuck")
+        ? Optional.empty()
+        : Optional.of(
+            "no progress since %d was skipped; a skip does not interrupt a handler, so restart the application"
+                .formatted(row.skipped()));
   }
 
   /** {@code 4fc51a9e02 (sequence 7)}, or {@code 1032ab75da (position 7 of orders)}. */

@@ -142,6 +142,7 @@ public final class SubscribersCommand extends WatchableCommand {
     if (!row.topics().isEmpty()) {
       console().say(name + " reads " + Cells.text(String.join(",", row.topics())));
     }
+    SubscriberAdvice.afterSkip(row).ifPresent(advice -> console().say(name + ": " + advice));
     SubscriberJson.Item next = row.next();
     if (next != null && SubscriberAdvice.isHeldUp(row)) {
       console()

@@ -69,17 +69,7 @@ final class SubscribersRewindCommand extends SubscriberCommand {
                         Cells.text(name()),
                         moved.acknowledged(),
                         Formats.count(moved.behind(), unit())));
-    if (moved.pruned()) {
-      console()
-          .say(
-              "the node has pruned earlier items, so the subscriber begins with the oldest stored"
-                  + " one");
-    }
-    if (moved.acknowledged() > moved.previous()) {
-      String undo = SubscriberAdvice.command("rewind", name(), " --after " + moved.previous());
-      console()
-          .say(hints().in("this has passed over waiting items; to get them back, run " + undo));
-    }
+    say(moved.notices());
     return ExitCode.OK;
   }
 

@@ -97,6 +97,7 @@ final class SubscribersShowCommand extends SubscriberCommand {
                   + Cells.relative(next.receivedAt(), now)));
       rows.addAll(content(next));
     }
+    SubscriberAdvice.afterSkip(row).ifPresent(advice -> rows.add(List.of("handler", advice)));
     if (row.failure() != null) {
       rows.add(List.of("error", SubscriberAdvice.error(row.failure(), now)));
     }

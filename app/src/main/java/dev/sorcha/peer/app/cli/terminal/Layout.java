@@ -2,6 +2,7 @@ package dev.sorcha.peer.app.cli.terminal;
 
 import dev.sorcha.peer.core.model.TextWidth;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.regex.MatchResult;
@@ -91,7 +92,7 @@ public final class Layout {
         }
       }
     }
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   private static void append(List<String> lines, String word, int width, String lineEnd) {

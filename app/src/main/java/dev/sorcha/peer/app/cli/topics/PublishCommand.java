@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.sorcha.peer.api.model.TopicJson;
 import dev.sorcha.peer.app.cli.client.ApiProblem;
 import dev.sorcha.peer.app.cli.client.NodeUnreachable;
+import dev.sorcha.peer.app.cli.command.ExitDelay;
 import dev.sorcha.peer.app.cli.command.NodeCommand;
 import dev.sorcha.peer.app.cli.command.PayloadInput;
 import dev.sorcha.peer.app.cli.command.Sender;

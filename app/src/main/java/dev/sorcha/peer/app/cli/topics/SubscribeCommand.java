@@ -90,8 +90,9 @@ public final class SubscribeCommand extends NodeCommand {
       names = "--subscriber",
       paramLabel = "NAME",
       description =
-          "Resume at the cursor of subscriber NAME, which the node keeps. Each message is"
-              + " acknowledged after it was written. The options above are the start of a new"
+          "Resume at the cursor of subscriber NAME, which the node keeps. Messages are"
+              + " acknowledged after they were written, so a crash repeats up to 128. The options"
+              + " above are the start of a new"
               + " subscriber.")
   private @Nullable String subscriber;
 
@@ -215,7 +216,7 @@ public final class SubscribeCommand extends NodeCommand {
     @Override
     public Place placeOf(Document<TopicJson.Message> document) {
       TopicJson.Message message = document.value();
-      return Place.of(message.position(), message.id(), message.rewoundAt());
+      return Place.of(message.position(), message.id(), message.rewoundAt(), message.retry());
     }
 
     @Override

@@ -42,7 +42,7 @@ final class TopicsReleaseCommand extends NodeCommand {
         client()
             .post(
                 "/api/v1/topics/release",
-                new WaitJson.WaitSelection(topics, origin),
+                new WaitJson.WaitSelection(topics, origin, null),
                 WaitJson.ReleasedMessages.class);
     console()
         .print(

@@ -27,13 +27,12 @@ final class LineSubmitter {
 
   private final Sender sender;
   private final Listener listener;
-  private boolean usesBatches;
+  private boolean usesBatches = true;
   private int longestAccepted;
   private long resumeLine;
 
-  LineSubmitter(Sender sender, boolean usesBatches, Listener listener) {
+  LineSubmitter(Sender sender, Listener listener) {
     this.sender = sender;
-    this.usesBatches = usesBatches;
     this.listener = listener;
   }
 

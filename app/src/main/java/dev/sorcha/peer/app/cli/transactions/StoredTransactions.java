@@ -53,7 +53,10 @@ public final class StoredTransactions {
   /** Returns a whole body, and fetches it unless the row has it. */
   byte[] body(DeliveryJson.Row row) throws NodeUnreachable, ApiProblem {
     byte[] start = PayloadText.decode(row.text(), row.data());
-    return start.length == row.size() ? start : client.transaction(TxId.parse(row.hash()));
+    TxId id = TxId.parse(row.hash());
+    return start.length == row.size() && TxId.hash(start).equals(id)
+        ? start
+        : client.transaction(id);
   }
 
   /**

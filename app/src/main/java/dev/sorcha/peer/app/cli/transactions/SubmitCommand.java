@@ -14,6 +14,7 @@ import dev.sorcha.peer.app.cli.terminal.CommandFailed;
 import dev.sorcha.peer.app.cli.terminal.ExitCode;
 import dev.sorcha.peer.app.cli.terminal.Formats;
 import dev.sorcha.peer.app.cli.terminal.InputFiles;
+import dev.sorcha.peer.app.cli.terminal.StandardStreams;
 import dev.sorcha.peer.app.input.TransactionLines;
 import dev.sorcha.peer.core.model.TxId;
 import java.io.IOException;
@@ -91,7 +92,7 @@ public final class SubmitCommand extends NodeCommand {
       converter = WaitTarget.Converter.class,
       description =
           "Wait until all or this percentage of the linked peers have the transaction, or until"
-              + " custody: three nodes have stored it, or all nodes of a smaller network. With"
+              + " custody: three nodes have stored it, or both nodes of a network of two. With"
               + " strict, fewer than three are never enough.")
   private @Nullable WaitTarget target;
 
@@ -145,8 +146,7 @@ public final class SubmitCommand extends NodeCommand {
     boolean complete = false;
     try (Sender sender = new Sender(node(), wanted != null && wanted.isCustody())) {
       NodeClient client = sender.client();
-      // A batch cannot ask peers to acknowledge at once, which keeps a wait short.
-      LineSubmitter lineSubmitter = new LineSubmitter(sender, wanted == null, this::accepted);
+      LineSubmitter lineSubmitter = new LineSubmitter(sender, this::accepted);
       for (PayloadInput input : inputs) {
         at = input.name();
         try (InputStream in = input.open(console())) {
@@ -267,7 +267,7 @@ public final class SubmitCommand extends NodeCommand {
                         "hash", response.id().hex(),
                         "sequence", response.sequence(),
                         "already", response.already()))
-                : "%s  %d  %s"
+                : (StandardStreams.hasViewer(console()) ? "%s  sequence %d  %s" : "%s  %d  %s")
                     .formatted(
                         response.id(),
                         response.sequence(),

@@ -30,6 +30,14 @@ public final class SubmitWait {
    */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+  /**
+   * Acknowledgements usually end a wait. The peers are asked only after this time, and then at
+   * growing intervals, because each answer costs them a read.
+   */
+  private static final Duration FIRST_QUESTION = Duration.ofMillis(250);
+
+  private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(4);
+
   /** The limit for the transactions of one wait, whose IDs take about ten megabytes. */
   public static final int MAX_AWAITED = 100_000;
 
@@ -68,12 +76,10 @@ public final class SubmitWait {
     long end = System.nanoTime() + timeout.toNanos();
     int reached = 0;
     int dead = 0;
+    int fewestCopies = target.copies();
     for (TxId id : submitted) {
-      Document<StatusJson> status = statusOf(id, outbox, end);
-      while (!isOver(status.value()) && System.nanoTime() - end < 0) {
-        pause();
-        status = statusOf(id, outbox, end);
-      }
+      Document<StatusJson> status = awaitOne(id, outbox, end);
+      fewestCopies = Math.min(fewestCopies, status.value().custody() + 1);
       reached += target.isReached(status.value()) ? 1 : 0;
       dead += WaitTarget.isDeadLetter(status.value()) ? 1 : 0;
       print(status, names.getOrDefault(id, Cells.text(status.value().hash())));
@@ -89,9 +95,39 @@ public final class SubmitWait {
             + timeout.toSeconds()
             + " s"
             + (dead == 0 ? "" : "; " + Formats.count(dead, "dead letter"))
-            + ". The node continues with accepted transactions: "
+            + copies(fewestCopies, submitted.size())
+            + ". The node keeps accepted transactions, and continues with them: "
             + hints.in("'sorcha-peer tx HASH' shows their progress"));
     return dead > 0 ? ExitCode.REFUSED : ExitCode.TIMED_OUT;
+  }
+
+  private String copies(int fewest, int transactions) {
+    return target.strict() && fewest < target.copies()
+        ? "; %s %d of %d copies, counting this node's"
+            .formatted(transactions == 1 ? "it has" : "one has only", fewest, target.copies())
+        : "";
+  }
+
+  private Document<StatusJson> awaitOne(TxId id, OutboxClient outbox, long end)
+      throws NodeUnreachable, ApiProblem {
+    long interval = FIRST_QUESTION.toNanos();
+    long question = System.nanoTime() + interval;
+    Document<StatusJson> status = statusOf(id, outbox, end);
+    int answered = 0;
+    while (!isOver(status.value()) && System.nanoTime() - end < 0) {
+      pause();
+      if (!target.isCustody() && System.nanoTime() - question >= 0) {
+        status = outbox.statusFromPeers(id);
+        answered = status.value().reached();
+        interval = Math.min(2 * interval, LONGEST_INTERVAL.toNanos());
+        question = System.nanoTime() + interval;
+      } else {
+        Document<StatusJson> local = statusOf(id, outbox, end);
+        // Acknowledgements can show fewer holders than the last answers did.
+        status = local.value().reached() >= answered || isOver(local.value()) ? local : status;
+      }
+    }
+    return status;
   }
 
   private Document<StatusJson> statusOf(TxId id, OutboxClient outbox, long end)

@@ -1,6 +1,5 @@
 package dev.sorcha.peer.app.cli.transactions;
 
-import dev.sorcha.peer.api.model.HopsJson;
 import dev.sorcha.peer.api.model.NodeJson;
 import dev.sorcha.peer.api.model.TraceJson;
 import dev.sorcha.peer.app.cli.client.ApiProblem;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Shows the route of a transaction. */
 @Command(
@@ -35,10 +33,10 @@ import tools.jackson.databind.node.ObjectNode;
       "  sorcha-peer trace 4fc51a9e…                                 the route as this node saw it",
       "  sorcha-peer trace 4fc51a9e… --also ./second --also ./third  one tree over three nodes",
       "",
-      "A node records which peer relayed the transaction, which peers it announced it to, and which"
-          + " of them have it. It remembers the newest 5,000 transactions since its start.",
-      "The node also asks its linked peers. Peers with ShareReceiveTimes report when and via whom"
-          + " they received it, converted to this node's clock.",
+      "A node records which peer relayed the transaction, and which peers it announced it to."
+          + " It remembers the newest 5,000 transactions since its start.",
+      "The node asks its linked peers whether they have it. Those with ShareReceiveTimes also"
+          + " report when and via whom they received it, converted to this node's clock.",
       "--also combines the records of several nodes on this machine; each uses its own clock. Exit"
           + " status 1: one of the nodes does not have the transaction."
     })
@@ -87,7 +85,7 @@ public final class TraceCommand extends NodeCommand {
     List<Document<TraceJson>> traces =
         nodes.stream().flatMap(node -> node.trace().stream()).toList();
     if (traces.isEmpty()) {
-      throw new CommandFailed(ExitCode.NOT_FOUND, "this node has no transaction " + id.hex());
+      throw MissingTransaction.explain(client(), console(), id, output == TextOrJson.JSON);
     }
     if (also.isEmpty()) {
       printWithHops(id, traces.getFirst(), parts.getFirst());
@@ -103,7 +101,7 @@ public final class TraceCommand extends NodeCommand {
   private void printWithHops(TxId id, Document<TraceJson> trace, TraceTree.Part own)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     if (output == TextOrJson.JSON) {
-      console().print(((ObjectNode) trace.json()).set("hops", hops(id).json()));
+      console().print(trace);
       return;
     }
     PeerNames names = OptionalDetails.names(client(), console());
@@ -112,18 +110,14 @@ public final class TraceCommand extends NodeCommand {
             EnvelopeMessages.rows(client(), id.hex(), TransactionLookup.checked(hash)),
             names)
         .forEach(console()::print);
-    TraceHops hops = new TraceHops(hops(id).value(), names);
+    TraceHops hops = new TraceHops(TraceRows.hops(trace.value()), names);
     List<TraceTree.Part> parts = new ArrayList<>(List.of(own));
     parts.addAll(hops.parts());
     if (parts.size() > 1) {
       console().print("");
       TraceTree.rows(parts).forEach(console()::print);
-      hops.rest().forEach(console()::print);
+      hops.untimed().ifPresent(console()::print);
     }
-  }
-
-  private Document<HopsJson> hops(TxId id) throws CommandFailed, NodeUnreachable, ApiProblem {
-    return client().get("/api/v1/transactions/" + id.hex() + "/hops", HopsJson.class);
   }
 
   /** Asks another node. If it is stopped, the other nodes are still shown. */

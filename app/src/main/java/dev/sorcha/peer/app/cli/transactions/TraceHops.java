@@ -4,11 +4,11 @@ import dev.sorcha.peer.api.model.HopsJson;
 import dev.sorcha.peer.api.model.TraceJson;
 import dev.sorcha.peer.app.cli.terminal.Cells;
 import dev.sorcha.peer.core.model.PeerNames;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Converts what peers report about a transaction to parts of its tree. */
 final class TraceHops {
@@ -21,22 +21,16 @@ final class TraceHops {
     this.response = response;
   }
 
-  /** Returns a part per peer that reported whether it has the transaction. */
+  /** Returns a part per peer that reported when the transaction arrived. */
   List<TraceTree.Part> parts() {
-    List<TraceTree.Part> parts = new ArrayList<>();
-    for (HopsJson.Hop hop : response.hops()) {
-      String peer = Cells.text(hop.peer());
-      switch (Cells.text(hop.state())) {
-        case "held" -> parts.add(holding(peer, arrival(hop)));
-        case "forgotten" -> parts.add(holding(peer, null));
-        case "lacks" -> parts.add(TraceTree.Part.lacking(peer, Cells.peer(names, peer)));
-        default -> {}
-      }
-    }
-    return parts;
+    return inState("held").map(hop -> holding(Cells.text(hop.peer()), arrival(hop))).toList();
   }
 
-  private TraceTree.Part holding(String peer, TraceJson.@Nullable Arrival arrival) {
+  private Stream<HopsJson.Hop> inState(String state) {
+    return response.hops().stream().filter(hop -> Cells.text(hop.state()).equals(state));
+  }
+
+  private TraceTree.Part holding(String peer, TraceJson.Arrival arrival) {
     return new TraceTree.Part(peer, Cells.peer(names, peer), true, arrival, List.of());
   }
 
@@ -52,26 +46,12 @@ final class TraceHops {
     return new TraceJson.Arrival(at, how, from, at);
   }
 
-  /** Returns lines about the other peers. */
-  List<String> rest() {
-    List<String> lines = new ArrayList<>();
-    List<String> unshared = new ArrayList<>();
-    for (HopsJson.Hop hop : response.hops()) {
-      if (Cells.text(hop.state()).equals("unshared")) {
-        unshared.add(Cells.text(hop.peer()));
-      }
-    }
-    if (!unshared.isEmpty()) {
-      lines.add("not shared by " + names(unshared));
-    }
-    List<String> silent = response.silent();
-    if (!silent.isEmpty()) {
-      lines.add("no answer from " + names(silent));
-    }
-    return lines;
-  }
-
-  private String names(List<String> peers) {
-    return peers.stream().map(peer -> Cells.peer(names, peer)).collect(Collectors.joining(", "));
+  /** Names the holders that the tree leaves out, if there are any. */
+  Optional<String> untimed() {
+    String peers =
+        inState("forgotten")
+            .map(hop -> Cells.peer(names, Cells.text(hop.peer())))
+            .collect(Collectors.joining(", "));
+    return peers.isEmpty() ? Optional.empty() : Optional.of("no time of arrival from " + peers);
   }
 }

@@ -1,12 +1,16 @@
 package dev.sorcha.peer.app.cli.transactions;
 
+import dev.sorcha.peer.api.model.HopsJson;
 import dev.sorcha.peer.api.model.TraceJson;
+import dev.sorcha.peer.api.model.WhereJson;
+import dev.sorcha.peer.app.cli.json.Document;
 import dev.sorcha.peer.app.cli.terminal.Cells;
 import dev.sorcha.peer.app.cli.terminal.Formats;
 import dev.sorcha.peer.core.model.PeerNames;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +22,7 @@ final class TraceRows {
 
   /** Formats a {@code trace/v1}. */
   static List<String> of(TraceJson trace, List<List<String>> messages, PeerNames names) {
+    WhereJson where = Document.orEmpty(hops(trace).where(), WhereJson.class);
     List<List<String>> head = new ArrayList<>();
     head.add(List.of("hash", Cells.text(trace.hash())));
     head.addAll(messages);
@@ -25,11 +30,21 @@ final class TraceRows {
     head.add(
         List.of(
             "here",
-            (trace.held() ? "on this node's disk" : "not held") + arrival(trace.here(), names)));
+            trace.held() && trace.here() != null
+                ? "on this node's disk" + arrival(trace.here(), names)
+                : WhereRows.here(where) + arrival(trace.here(), names)));
     List<String> lines = new ArrayList<>(Formats.table(head));
     lines.addAll(steps(trace, names));
-    lines.addAll(peers(trace, names));
+    lines.addAll(WhereRows.peers(where, names));
+    List<String> signs = trace.partitionSigns();
+    if (!signs.isEmpty()) {
+      lines.add("this node may be cut off from a part of the network: " + String.join("; ", signs));
+    }
     return lines;
+  }
+
+  static HopsJson hops(TraceJson trace) {
+    return Document.orEmpty(trace.hops(), HopsJson.class);
   }
 
   private static String arrival(TraceJson.@Nullable Arrival here, PeerNames names) {
@@ -69,30 +84,7 @@ final class TraceRows {
     if (more > 0) {
       lines.add("and " + Formats.count(more, "further step"));
     }
-    return lines;
-  }
-
-  private static List<String> peers(TraceJson trace, PeerNames names) {
-    List<TraceJson.Peer> peers = trace.peers();
-    if (peers.isEmpty()) {
-      return List.of();
-    }
-    List<String> lines = new ArrayList<>();
-    lines.add("");
-    lines.addAll(
-        Formats.table(
-            List.of("PEER", "HAS IT", "REASON"),
-            peers,
-            peer ->
-                List.of(
-                    Cells.peer(names, peer.id()),
-                    peer.has() ? "yes" : "unknown",
-                    Cells.text(peer.why()))));
-    List<String> signs = trace.partitionSigns();
-    if (!signs.isEmpty()) {
-      lines.add("this node may be cut off from a part of the network: " + String.join("; ", signs));
-    }
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   /** {@code 3.1 ms}. */

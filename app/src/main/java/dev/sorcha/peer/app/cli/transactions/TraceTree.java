@@ -151,7 +151,8 @@ final class TraceTree {
     for (Part part : byId.values()) {
       for (TraceJson.Peer peer : part.peers()) {
         if (peer.id().equals(missing.node())) {
-          reasons.add(part.name() + ": " + Cells.text(peer.why()));
+          String why = Cells.text(peer.why());
+          reasons.add(part.name() + ": " + (why.isEmpty() ? "linked to it" : why));
         }
       }
     }

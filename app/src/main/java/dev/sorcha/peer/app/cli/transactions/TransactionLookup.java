@@ -76,7 +76,8 @@ public final class TransactionLookup {
   }
 
   private static boolean isUnknown(NodeClient client, String hash) throws NodeUnreachable {
-    return OptionalDetails.get(client, "/api/v1/transactions/" + hash + "/status", StatusJson.class)
+    return OptionalDetails.get(
+            client, "/api/v1/transactions/" + hash + "/status?ask=false", StatusJson.class)
         .isEmpty();
   }
 
@@ -112,6 +113,7 @@ public final class TransactionLookup {
         .queue(Long.MAX_VALUE)
         .entries()
         .forEach(entry -> add(found, entry.value().hash(), digits));
+    InvalidRows.find(client, digits).forEach(invalid -> add(found, invalid.hash(), digits));
     outbox.deadLetters("").forEach(letter -> add(found, letter.value().hash(), digits));
     client
         .get("/api/v1/events?limit=1000&kind=transaction", EventJson.Page.class)
@@ -148,7 +150,8 @@ public final class TransactionLookup {
             ExitCode.NOT_FOUND,
             "the node has no transaction or message that begins with "
                 + digits
-                + "; 'sorcha-peer list' shows the newest")
+                + "; 'sorcha-peer list' shows the newest, and a whole hash is also looked for at"
+                + " peers")
         : new CommandFailed(
             ExitCode.USAGE,
             "HASH: '"

@@ -11,6 +11,7 @@ import dev.sorcha.peer.app.cli.command.TextOutput;
 import dev.sorcha.peer.app.cli.json.Document;
 import dev.sorcha.peer.app.cli.terminal.CommandFailed;
 import dev.sorcha.peer.app.cli.terminal.ExitCode;
+import dev.sorcha.peer.core.model.PeerNames;
 import dev.sorcha.peer.core.model.TxId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,9 +22,9 @@ import picocli.CommandLine.Parameters;
     name = "tx",
     description = "Show a transaction's stage, and the peers that have it.",
     footer =
-        "Shows only what this node has seen since its start: which peers it announced the"
-            + " transaction to, which fetched it, stored it, or announced it. Peers without a link"
-            + " to this node may have it, too.")
+        "The node asks its linked peers, and the leaves that may receive the topic, for up to two"
+            + " seconds. A node that gives no answer is unknown. Exit status 4: this node has no"
+            + " record of the transaction; the output still shows what its peers say.")
 public final class TxCommand extends NodeCommand {
 
   @Mixin private TextOutput output = new TextOutput();
@@ -39,27 +40,26 @@ public final class TxCommand extends NodeCommand {
   protected int run() throws CommandFailed, NodeUnreachable, ApiProblem {
     String digits = TransactionLookup.checked(hash);
     NodeClient client = client();
-    Document<StatusJson> status = statusOf(client, TransactionLookup.find(client, digits));
+    TxId id = TransactionLookup.find(client, digits);
+    Document<StatusJson> status = statusOf(client, id);
     if (output.isJson()) {
       console().print(status);
     } else {
-      TxRows.of(
-              status.value(),
-              EnvelopeMessages.rows(client, status.value().hash(), digits),
-              OptionalDetails.names(client, console()),
-              client.now())
+      PeerNames names = OptionalDetails.names(client, console());
+      StatusJson found = status.value();
+      TxRows.of(found, EnvelopeMessages.rows(client, found.hash(), digits), names, client.now())
           .forEach(console()::print);
     }
     return ExitCode.OK;
   }
 
-  private static Document<StatusJson> statusOf(NodeClient client, TxId id)
+  private Document<StatusJson> statusOf(NodeClient client, TxId id)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     try {
-      return new OutboxClient(client).statusOf(id);
+      return new OutboxClient(client).statusFromPeers(id);
     } catch (ApiProblem problem) {
       if (problem.exitCode() == ExitCode.NOT_FOUND) {
-        throw new CommandFailed(ExitCode.NOT_FOUND, "this node has no transaction " + id);
+        throw MissingTransaction.explain(client, console(), id, output.isJson());
       }
       throw problem;
     }

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.app.cli.transactions;
 
 import dev.sorcha.peer.api.model.StatusJson;
+import dev.sorcha.peer.api.model.WhereJson;
 import dev.sorcha.peer.app.cli.terminal.Cells;
 import dev.sorcha.peer.app.cli.terminal.Formats;
 import dev.sorcha.peer.base.facts.SubscriberVerdict;
@@ -27,16 +28,22 @@ final class TxRows {
     Cells.time(status.acceptedAt())
         .ifPresent(
             time -> rows.add(List.of("accepted", time + ", " + Formats.relative(time, now))));
-    rows.add(List.of("here", status.held() ? "on this node's disk" : "not held"));
+    WhereJson where = status.where();
+    String unasked = status.held() ? "on this node's disk" : "not held";
+    rows.add(List.of("here", where == null ? unasked : WhereRows.here(where)));
     if (status.transfer() != null) {
       rows.add(List.of("fetching", transfer(status.transfer())));
     }
-    if (!Cells.text(status.stage()).equals("not-ours")) {
-      rows.add(List.of("seen", seen(status)));
-    }
+    holders(status).ifPresent(text -> rows.add(List.of("seen", text)));
     status.verdicts().forEach(verdict -> rows.add(List.of("verdict", verdict(verdict, now))));
     List<String> lines = new ArrayList<>(Formats.table(rows));
-    lines.addAll(peers(status, names));
+    if (where != null) {
+      lines.addAll(WhereRows.peers(where, names));
+    }
+    if (!status.peers().isEmpty()) {
+      lines.add("");
+      lines.addAll(exchanges(status, names));
+    }
     return lines;
   }
 
@@ -68,6 +75,11 @@ final class TxRows {
   private static String stage(StatusJson status, Instant now) {
     String reason = Cells.text(status.reason());
     return Cells.text(status.stage())
+        + switch (Cells.text(status.stage())) {
+          case "discarded" -> " (peers can still fetch it until this node prunes it)";
+          case "not-ours" -> " (not in this node's outbox)";
+          default -> "";
+        }
         + (reason.isEmpty()
             ? ""
             : " after " + Formats.count(status.attempts(), "attempt") + ": " + reason)
@@ -76,20 +88,31 @@ final class TxRows {
             .orElse("");
   }
 
-  /** Formats the number of peers that have the transaction. */
+  /** Counts the holders by their answers if they were asked, and else by their acknowledgements. */
+  private static Optional<String> holders(StatusJson status) {
+    WhereJson where = status.where();
+    boolean isOwn = status.acceptedAt() != null;
+    if (where == null) {
+      return isOwn ? Optional.of(seen(status)) : Optional.empty();
+    }
+    boolean wantsCustody = isOwn && status.reachable() > 0;
+    return WhereRows.holders(where).map(text -> wantsCustody ? text + confirmed(status) : text);
+  }
+
+  /** Formats the number of peers that have shown a copy. */
   static String seen(StatusJson status) {
     return "held by "
         + status.reached()
         + " of "
         + Formats.count(status.reachable(), "connected peer")
-        + ", confirmed on disk by "
-        + status.custody();
+        + confirmed(status);
   }
 
-  private static List<String> peers(StatusJson status, PeerNames names) {
-    if (status.peers().isEmpty()) {
-      return List.of();
-    }
+  private static String confirmed(StatusJson status) {
+    return ", confirmed on disk by " + status.custody();
+  }
+
+  private static List<String> exchanges(StatusJson status, PeerNames names) {
     Optional<Instant> from = Cells.time(status.acceptedAt());
     return Formats.table(
         List.of("PEER", "CONNECTED", "ANNOUNCED", "SENT", "FETCHED", "ON DISK", "ECHOED"),

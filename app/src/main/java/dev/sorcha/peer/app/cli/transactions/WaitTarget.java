@@ -90,14 +90,13 @@ public record WaitTarget(int percent, int copies, boolean strict) {
     }
     int linked = status.reachable();
     int reached = status.reached();
-    return linked > 0 && 100L * reached >= (long) percent * linked;
+    // A peer answers that it has a transaction before its fsync.
+    boolean isKept = status.custody() > 0 || status.stage().equals("in-custody");
+    return isKept && linked > 0 && 100L * reached >= (long) percent * linked;
   }
 
-  /**
-   * Whether the transaction is a dead letter, which spreads no further until an operator retries
-   * it.
-   */
+  /** Whether the outbox has given the transaction up. */
   static boolean isDeadLetter(StatusJson status) {
-    return status.stage().equals("dead");
+    return status.stage().equals("dead") || status.stage().equals("discarded");
   }
 }

@@ -51,12 +51,12 @@ import tools.jackson.databind.node.ObjectNode;
       "  sorcha-peer watch --subscriber billing      everything that 'billing' has not"
           + " acknowledged",
       "",
-      "With --subscriber the node keeps the cursor. Each line is acknowledged after it was"
-          + " written.",
+      "With --subscriber the node keeps the cursor. Lines are acknowledged after they were"
+          + " written, so a crash repeats up to 128.",
       "A terminal shows the time, the hash, the peer that relayed it (VIA) and the content. A pipe"
           + " gets the sequence, the hash, the size in bytes, and that peer or 'local'.",
-      "Continues after a restart of the node. Exit status 0: --count is reached; 5: --timeout has"
-          + " passed; 130: ^C."
+      "Continues after a restart of the node. Exit status 5 if --timeout passes before"
+          + " --count is reached, 130 after ^C, and otherwise 0."
     })
 public final class WatchCommand extends NodeCommand {
 
@@ -209,7 +209,7 @@ public final class WatchCommand extends NodeCommand {
     @Override
     public EventStream open(NodeClient client, String parameters)
         throws NodeUnreachable, ApiProblem {
-      String previews = table == null ? "" : StoredTransactions.PREVIEWS;
+      String previews = table != null || needsBodies() ? StoredTransactions.PREVIEWS : "";
       String query =
           (parameters
                   + previews
@@ -233,7 +233,7 @@ public final class WatchCommand extends NodeCommand {
 
     @Override
     public Place placeOf(DeliveryJson.Row row) {
-      return Place.of(row.sequence(), row.hash(), row.rewoundAt());
+      return Place.of(row.sequence(), row.hash(), row.rewoundAt(), row.retry());
     }
 
     @Override
@@ -258,13 +258,16 @@ public final class WatchCommand extends NodeCommand {
     }
   }
 
+  private boolean needsBodies() {
+    return raw || save != null || (content && table == null);
+  }
+
   private void print(NodeClient client, DeliveryJson.Row data)
       throws CommandFailed, NodeUnreachable, ApiProblem {
     TxId id = TxId.parse(data.hash());
     reportGap(data.gap());
 
-    boolean needsBody = raw || save != null || (content && table == null);
-    byte[] body = needsBody ? client.transaction(id) : new byte[0];
+    byte[] body = needsBodies() ? Objects.requireNonNull(stored).body(data) : new byte[0];
     if (save != null) {
       new SavedBodies(save).write(id, body);
     }

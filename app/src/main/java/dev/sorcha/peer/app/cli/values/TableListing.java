@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 record TableListing(Document<ValueJson.TableList> document) {
 
   private static final List<String> COLUMNS =
-      List.of("TOPIC", "ORIGIN", "KEYS", "SIZE", "CONFIRMED", "STATE", "ROLE");
+      List.of("TOPIC", "ORIGIN", "KEYS", "SIZE", "CONFIRMED", "STATE", "ROLE", "VERSION");
 
   private static final List<String> CSV_COLUMNS =
       List.of("topic", "origin", "version", "complete", "confirmedAt", "keys", "bytes", "role");
@@ -72,6 +72,11 @@ record TableListing(Document<ValueJson.TableList> document) {
           "the node keeps no tables that you may read: name their topics in the setting"
               + " Topics.Values, or start it with --values TOPIC");
     }
+    if (list.tables().isEmpty() && !list.unreceived().isEmpty()) {
+      return Optional.of(
+          "this leaf has no right to receive %s; on the authority, run 'sorcha-peer network rights NAME --add-receive TOPIC'"
+              .formatted(Cells.text(String.join(", ", list.unreceived()))));
+    }
     if (list.tables().isEmpty()) {
       return Optional.of(
           "the node has no table in %s yet; 'sorcha-peer values replace TOPIC FILE' publishes one"
@@ -102,6 +107,7 @@ record TableListing(Document<ValueJson.TableList> document) {
         Formats.size(row.bytes()),
         Cells.relative(row.confirmedAt(), now),
         ShownTable.completeness(row.complete()),
-        Cells.text(row.role()));
+        Cells.text(row.role()),
+        Long.toString(row.version()));
   }
 }

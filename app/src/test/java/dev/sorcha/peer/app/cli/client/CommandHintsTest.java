@@ -26,6 +26,9 @@ final class CommandHintsTest {
           is sorcha-peer there? | is sorcha-peer there?
           run 'sorcha-peer network remove depot' on the authority | run 'sorcha-peer network remove depot' on the authority
           run 'sorcha-peer network renew-root' there | run 'sorcha-peer network renew-root' there
+          run 'sorcha-peer netcheck' on that peer | run 'sorcha-peer netcheck' on that peer
+          run 'sorcha-peer values replace T F' at the owner | run 'sorcha-peer values replace T F' at the owner
+          run 'sorcha-peer network take-over' on one member | run 'sorcha-peer network take-over' on one member
           on the other node: 'sorcha-peer sketch FILE' | on the other node: 'sorcha-peer sketch FILE'
           """)
   void recommendedCommandNamesTheNode(String text, String expected) {

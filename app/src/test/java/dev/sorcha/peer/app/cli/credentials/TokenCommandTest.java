@@ -107,7 +107,7 @@ final class TokenCommandTest {
     assertThat(run("add", "grafana", "--rights", "write").err())
         .contains(
             "--rights (expected: one or more of"
-                + " read,submit,operate,publish:TOPIC,read:TOPIC,subscriber:NAME)");
+                + " read,submit,validate,operate,publish:TOPIC,read:TOPIC,subscriber:NAME)");
     assertThat(run("list").out()).isEqualTo(before);
     assertThat(CommandRun.of("token", "list", "--data-dir", folder + "/none").exitCode())
         .isEqualTo(ExitCode.NOT_FOUND);

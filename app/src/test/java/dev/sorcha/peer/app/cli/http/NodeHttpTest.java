@@ -190,6 +190,28 @@ final class NodeHttpTest {
   }
 
   @Test
+  void contentIsSentAtOnceIfAProxyRefusesToBeAsked() throws IOException {
+    answers.add("HTTP/1.1 417 Expectation Failed\r\nContent-Length: 0\r\n\r\n");
+    answers.add("HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n|" + SILENCE);
+    var large = new StringEntity("x".repeat(65_537));
+
+    assertThat(http.send(new Request("POST", "/", Map.of(), large), SOON, false).status())
+        .isEqualTo(202);
+    assertThat(requests).element(1).asString().startsWith("POST").doesNotContain("Expect");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/shop%201", "/shop%201/"})
+  void pathOfTheAddressPrecedesTheTarget(String path) throws IOException {
+    answers.add("HTTP/1.1 204 No Content\r\n\r\n");
+    try (NodeHttp proxied =
+        new NodeHttp(URI.create("http://127.0.0.1:" + server.getLocalPort() + path), null)) {
+      var _ = proxied.send(new Request("GET", "/api/v1/status", Map.of(), null), SOON, false);
+    }
+    assertThat(requests.remove()).startsWith("GET /shop%201/api/v1/status ");
+  }
+
+  @Test
   void largeContentIsSentOnceTheServerWantsIt() throws IOException {
     answers.add("HTTP/1.1 100 Continue\r\n\r\n|HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n");
     var large = new StringEntity("x".repeat(65_537));

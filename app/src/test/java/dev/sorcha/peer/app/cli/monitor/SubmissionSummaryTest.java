@@ -25,6 +25,7 @@ final class SubmissionSummaryTest {
           "waiting":1,"oldest":999000,"waitingContents":{"messages":500,"transactions":0} | 500 messages on their way
           "accepted":4,"acceptedContents":{"messages":1002,"transactions":1} | all 1002 messages and 1 transaction confirmed
           "accepted":1,"acceptedContents":{"messages":1,"transactions":0} | 1 message confirmed
+          "accepted":3,"safe":2,"discarded":1 | 2 transactions confirmed, 1 discarded
           "accepted":9,"waiting":0,"refused":1 | 1 transaction was taken by no peer, see 'sorcha-peer dead'
           """)
   void sentenceNamesWhatWaitsAndWhy(String submissions, String sentence) {

@@ -42,7 +42,20 @@ final class NetworkStatusTextTest {
 
   private static Summary summary(String text, long figure) {
     return new Summary(
-        14_000, text, false, "healthy", figure, 0, 41_000_000_000L, 0, figure, 0, List.of(), null);
+        14_000,
+        text,
+        false,
+        "healthy",
+        figure,
+        0,
+        41_000_000_000L,
+        0,
+        figure,
+        0,
+        List.of(),
+        null,
+        null,
+        List.of());
   }
 
   private static List<String> lines(Member... members) {
@@ -60,10 +73,32 @@ final class NetworkStatusTextTest {
                 2,
                 2,
                 List.of(members),
+                List.of(),
+                null,
                 List.of()),
             NOW,
             listsLeaves)
         .lines();
+  }
+
+  @Test
+  void archivesShowTheirLastMatch() {
+    var overview =
+        new NetworkStatusJson.Overview(
+            NetworkStatusJson.SCHEMA,
+            "acme",
+            "",
+            true,
+            "",
+            0,
+            1,
+            List.of(),
+            List.of(),
+            new NetworkStatusJson.Archives("same", 2_100),
+            List.of());
+
+    assertThat(new NetworkStatusText(overview, NOW, false).lines())
+        .anyMatch(line -> line.matches("archives +same through 2,100"));
   }
 
   @Test
@@ -107,7 +142,20 @@ final class NetworkStatusTextTest {
   void rowShowsWhatTheDashboardShows() {
     Summary fetching =
         new Summary(
-            14_000, "1", false, "healthy", 0, 0, 48_900_000_000L, 0, 500, 500, List.of(), null);
+            14_000,
+            "1",
+            false,
+            "healthy",
+            0,
+            0,
+            48_900_000_000L,
+            0,
+            500,
+            500,
+            List.of(),
+            null,
+            null,
+            List.of());
     Problem stuck = new Problem("subscriber.stuck", "warning", "Stuck", "billing", "");
 
     assertThat(lines(member("lab", "online", 0, fetching, stuck)))
@@ -198,6 +246,38 @@ final class NetworkStatusTextTest {
 
   private static Summary waitingFor(long millis) {
     var traffic = new NetworkStatusJson.Traffic(3_600_000, 72_000_000_000L, 900_000, 1, millis);
-    return new Summary(14_000, "0.5.0", false, "healthy", 679, 0, 0, 0, 0, 0, List.of(), traffic);
+    return new Summary(
+        14_000, "0.5.0", false, "healthy", 679, 0, 0, 0, 0, 0, List.of(), traffic, null, List.of());
+  }
+
+  @Test
+  void ownTableShowsTheVersionOfEachSite() {
+    var table =
+        new NetworkStatusJson.OwnTable(
+            "prices",
+            20,
+            List.of(
+                new NetworkStatusJson.Sites("newer", 30L, true, List.of(1)),
+                new NetworkStatusJson.Sites("same", 20L, false, List.of(0))));
+    List<Member> members =
+        List.of(member("shop-1", "online", 0, null), member("shop-2", "online", 0, null));
+    var overview =
+        new NetworkStatusJson.Overview(
+            NetworkStatusJson.SCHEMA,
+            "acme",
+            "",
+            true,
+            "",
+            0,
+            1,
+            members,
+            List.of(),
+            null,
+            List.of(table));
+
+    assertThat(new NetworkStatusText(overview, NOW, false).lines())
+        .map(line -> line.strip().replaceAll(" +", " "))
+        .containsSequence(
+            "table prices, version 20", "newer 30, incomplete: shop-2", "same: shop-1");
   }
 }

@@ -58,7 +58,7 @@ final class TraceTreeTest {
     List<TraceTree.Part> parts = new ArrayList<>(List.of(own));
     parts.addAll(said.parts());
     List<String> lines = new ArrayList<>(TraceTree.rows(parts));
-    lines.addAll(said.rest());
+    said.untimed().ifPresent(lines::add);
     return lines.stream().map(line -> line.replaceAll(" {2,}", "  ").strip()).toList();
   }
 
@@ -75,8 +75,13 @@ final class TraceTreeTest {
             "NODE  AFTER  HOP  HOW",
             "alder  0.0 ms  -  submitted",
             "bbbbbbbbbb  2.0 ms  2.0 ms  received (± 0.3 ms) via alder",
-            "cccccccccc  5.0 ms  3.0 ms  received (± 0.3 ms) via bbbbbbbbbb",
-            "dddddddddd does not have it: alder: told of it");
+            "cccccccccc  5.0 ms  3.0 ms  received (± 0.3 ms) via bbbbbbbbbb");
+  }
+
+  @Test
+  void nodeWithoutItGetsTheReasonOfAHolder() {
+    assertThat(TraceTree.rows(List.of(OWN, TraceTree.Part.lacking(D, "dogwood"))))
+        .endsWith("dogwood does not have it: alder: told of it");
   }
 
   /** Clock differences are known only to some milliseconds, worse under load. */
@@ -91,14 +96,12 @@ final class TraceTreeTest {
   }
 
   @Test
-  void silentPeersAreNamed() {
+  void holdersWithoutATimeAreNamed() {
     assertThat(lines(OWN, "\"" + D + "\"", hop(B, "unshared", 0, ""), hop(C, "forgotten", 0, "")))
         .containsExactly(
             "NODE  AFTER  HOP  HOW",
             "alder  0.0 ms  -  submitted",
-            "cccccccccc has it, but does not remember its arrival",
-            "not shared by bbbbbbbbbb",
-            "no answer from dddddddddd");
+            "no time of arrival from cccccccccc");
   }
 
   /** False claims of two peers hide neither them nor this node. */

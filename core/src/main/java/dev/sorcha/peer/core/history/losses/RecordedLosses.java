@@ -97,6 +97,19 @@ public final class RecordedLosses {
     }
   }
 
+  /** This node has all of a log that lacks nothing, and whose owner has this cursor in a source. */
+  public void recoverAll(PeerId source, Cursor cursor) {
+    for (RecordedLoss recorded : all()) {
+      Loss loss = recorded.loss();
+      if (loss.source().equals(source)
+          && GapRule.covers(cursor, new SkippedRange(source, loss.through(), recorded.at()))) {
+        losses.remove(recorded);
+        searches.onRepaired(loss);
+        onChanged.run();
+      }
+    }
+  }
+
   /**
    * The losses after one position of this node's log, up to another. A loss lies between two
    * records, and so may a reader's join: it then counts with the earlier record if it came first.

@@ -165,10 +165,12 @@ final class LogAccount {
     if (isBeforeJoin && !page.missing().isEmpty()) {
       skip(new SkippedRange(peer, reached, page.oldAt()), now);
     }
-    if (!isBeforeJoin && !page.missing().isEmpty()) {
+    boolean mayBeLoss =
+        !isBeforeJoin && !cursors.isReadAgain(new SkippedRange(peer, reached, page.arrivedAt()));
+    if (mayBeLoss && !page.missing().isEmpty()) {
       openShortfall(now).addMissing(page.missing(), reached, page.arrivedAt());
     }
-    if (!isBeforeJoin && page.hasOversized()) {
+    if (mayBeLoss && page.hasOversized()) {
       state.losses().record(new Loss(random.nextLong(), peer, reached, 0, 0), now, true);
     }
     if (page.leavesOut()) {
@@ -291,6 +293,7 @@ final class LogAccount {
       offer = read.offer();
     }
     state.backlogs().onPassed(peer, state.memory());
+    cursors.onReadToEnd(peer);
     hasBacklog &= read.lacksSome();
     if (shortfall.isEmpty()) {
       onJudged();

@@ -104,9 +104,13 @@ public final class LogReader implements NeighbourLogs {
   /** Peers whose responses to an abandoned read may still arrive, even on their next link. */
   private final LinkedHashSet<PeerId> abandoned = new LinkedHashSet<>();
 
+  /** The logs to read from their beginning, once no read or shortfall of theirs is open. */
+  private final LinkedHashSet<PeerId> dueRewinds = new LinkedHashSet<>();
+
   private final LossDetector losses;
   private final IdRelease release;
   private final ReadProgress progress;
+  private final HistoryCheck history;
   private Optional<LogSource> turn = Optional.empty();
   private OptionalInstant turnSince = OptionalInstant.NONE;
   private boolean needsStep;
@@ -129,7 +133,8 @@ public final class LogReader implements NeighbourLogs {
     this.random = random;
     this.losses = new LossDetector(config, state, sources, random);
     this.release = new IdRelease(config, state, sources);
-    this.progress = new ReadProgress(config, reading);
+    this.progress = new ReadProgress(config, state, reading);
+    this.history = new HistoryCheck(config, state);
   }
 
   public ReadProgress progress() {
@@ -148,7 +153,7 @@ public final class LogReader implements NeighbourLogs {
   public void onPeerUp(PeerId peer, boolean isArchive, Instant now) {
     if (!sources.containsKey(peer)) {
       state.cursors().inherit(peer);
-      sources.put(peer, new LogSource(peer, config, state, furthest, random));
+      sources.put(peer, new LogSource(peer, config, state, furthest, history, random));
     }
     LogSource source = source(peer);
     if (source.isLinked()) {
@@ -285,6 +290,50 @@ public final class LogReader implements NeighbourLogs {
     }
   }
 
+  /** Reads the log of every neighbour again from its beginning. An absent one is read later. */
+  public void readAgain() {
+    state.cursors().neighbours().forEach(dueRewinds::add);
+    dueRewinds.addAll(sources.keySet());
+    needsStep = true;
+  }
+
+  /**
+   * Decides whether this node has the full history. Runs once a second.
+   *
+   * @param awaitsArchive whether there is an archive to wait for, and none has been read
+   */
+  public void checkHistory(boolean awaitsArchive, Instant now) {
+    if (!config.wantsFullHistory()) {
+      return;
+    }
+    if (!awaitsArchive) {
+      history.conclude(areLogsRead(now));
+    }
+    for (LogSource source : sources.values()) {
+      boolean isArchive = progress.isArchive(source.peer());
+      if (source.followedAt().isPresent()
+          && (isArchive || !isTransient(source.peer(), now))
+          && history.wantsAgain(source.peer(), isArchive, now)) {
+        dueRewinds.add(source.peer());
+        needsStep = true;
+      }
+    }
+  }
+
+  /** Returns false if it has to wait. */
+  private boolean rewind(PeerId peer, Instant now) {
+    LogSource source = sources.get(peer);
+    if (source != null && (source.read().isPresent() || source.hasShortfall())) {
+      return false;
+    }
+    state.cursors().readAgain(peer);
+    if (source != null) {
+      source.resumeFromCursor(now);
+      source.planWithCursors(now);
+    }
+    return true;
+  }
+
   /** The linked members that serve their logs. */
   public List<PeerId> memberLogs() {
     return linkedLogs().filter(local::isMember).toList();
@@ -406,6 +455,7 @@ public final class LogReader implements NeighbourLogs {
 
   /** A transaction is on this node's disk that no round will show to the neighbours. */
   public void onStoredOld() {
+    history.onStoredOld();
     dueNotices = Math.max(dueNotices, 1);
   }
 
@@ -422,6 +472,11 @@ public final class LogReader implements NeighbourLogs {
         end(source, "not saved: " + detail, now, out);
       }
     }
+  }
+
+  /** Whether this node cannot store, or has yet to judge what a log could not supply. */
+  public boolean mayLackSome() {
+    return isSuspended || sources.values().stream().anyMatch(LogSource::hasShortfall);
   }
 
   /** No log is read while this node cannot store. Afterwards, each is read as on a new link. */
@@ -503,6 +558,7 @@ public final class LogReader implements NeighbourLogs {
     }
     needsStep = false;
     List.copyOf(reading).forEach(source -> complete(source, now, out));
+    dueRewinds.removeIf(peer -> rewind(peer, now));
     Optional<LogSource> waiting = isSuspended ? Optional.empty() : next(now);
     boolean isOver = waiting.isPresent() && turnSince.isBefore(now.minus(TURN));
     turn.ifPresent(source -> advance(source, !isOver, now, out));
@@ -544,7 +600,14 @@ public final class LogReader implements NeighbourLogs {
   }
 
   private void adopt(LogSource from, Instant now) {
+    boolean hasWhole = history.hasWhole(from.peer());
+    if (hasWhole) {
+      state.cursors().of(from.peer()).ifPresent(it -> state.losses().recoverAll(from.peer(), it));
+    }
     for (CursorOffer.Entry offered : from.account().takeOffered(now)) {
+      if (hasWhole) {
+        state.losses().recoverAll(offered.log(), offered.cursor());
+      }
       LogPosition position = offered.cursor().position();
       Optional<LogSource> other = Optional.ofNullable(sources.get(offered.log()));
       if (!offered.isAdoptable()

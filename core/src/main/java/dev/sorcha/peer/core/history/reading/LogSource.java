@@ -61,6 +61,7 @@ final class LogSource {
   private final HistoryState state;
   private final LogAccount account;
   private final BodyRetries bodyRetries;
+  private final HistoryCheck history;
 
   /** While it is pending, a read is due or in progress. */
   private final FullRead fullRead = new FullRead();
@@ -89,7 +90,9 @@ final class LogSource {
       HistoryConfig config,
       HistoryState state,
       FurthestRead furthest,
+      HistoryCheck history,
       RandomGenerator random) {
+    this.history = history;
     this.peer = peer;
     this.config = config;
     this.state = state;
@@ -314,6 +317,7 @@ final class LogSource {
   private void onComplete(ReadPage page, Instant now) {
     savePause = Duration.ZERO;
     account.onComplete(page, now);
+    history.onComplete(peer, page);
     if (relation != Relation.TRANSIENT) {
       bodyRetries.onPage(page);
     }
@@ -358,6 +362,7 @@ final class LogSource {
     agreedRound = then instanceof Due ? agreedRound : 0;
     readAt = Optional.of(ended.startedAt());
     account.onFinished(ended);
+    history.onReadToEnd(peer, now);
     if (fullRead.isPending()) {
       plan(now, 0);
     }

@@ -1,10 +1,13 @@
 package dev.sorcha.peer.core.history.reading;
 
+import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.HistoryPage;
+import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.history.HistoryConfig;
+import dev.sorcha.peer.core.history.HistoryState;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +25,7 @@ public final class ReadProgress {
   private static final Duration SLOW_READ = Duration.ofSeconds(10);
 
   private final HistoryConfig config;
+  private final HistoryState state;
   private final Collection<LogSource> reading;
 
   /** The linked archive nodes. */
@@ -36,7 +40,8 @@ public final class ReadProgress {
   private long transactions;
   private long bytes;
 
-  ReadProgress(HistoryConfig config, Collection<LogSource> reading) {
+  ReadProgress(HistoryConfig config, HistoryState state, Collection<LogSource> reading) {
+    this.state = state;
     this.reading = reading;
     this.config = config;
   }
@@ -49,6 +54,10 @@ public final class ReadProgress {
 
   void onUnlinked(PeerId peer) {
     archives.remove(peer);
+  }
+
+  boolean isArchive(PeerId linked) {
+    return archives.contains(linked);
   }
 
   void onFetched(long sizeBytes) {
@@ -113,12 +122,19 @@ public final class ReadProgress {
             .isEmpty();
   }
 
-  /** The progress with the history of archive nodes, and how many peers fetch from this node. */
-  public NodeStatus.History history(int readers) {
+  /**
+   * The progress with the history of archive nodes.
+   *
+   * @param readers how many peers fetch from this node
+   * @param mayLackSome whether it cannot store, or is looking for what a log could not supply
+   */
+  public NodeStatus.History history(int readers, boolean mayLackSome) {
     Optional<LogSource> from =
         reading.stream()
-            .filter(source -> config.wantsFullHistory() && archives.contains(source.peer()))
-            .filter(source -> awaitsArchive() || begun.contains(source.peer()))
+            .filter(_ -> config.wantsFullHistory())
+            .filter(source ->
+                begun.contains(source.peer())
+                    || (awaitsArchive() && archives.contains(source.peer())))
             .findFirst();
     Optional<LogRead> read = from.flatMap(LogSource::read);
     NodeStatus.HistoryPhase phase;
@@ -126,8 +142,13 @@ public final class ReadProgress {
       phase = NodeStatus.HistoryPhase.OFF;
     } else if (from.isPresent()) {
       phase = NodeStatus.HistoryPhase.FETCHING;
+    } else if (state.hasFullHistory() && !mayLackSome) {
+      phase = NodeStatus.HistoryPhase.COMPLETE;
+    } else if (state.historyRead() == CatchUpState.HistoryRead.NONE
+        && state.memory().pruned() != LogMemory.Pruned.BODIES) {
+      phase = NodeStatus.HistoryPhase.WAITING;
     } else {
-      phase = awaitsArchive() ? NodeStatus.HistoryPhase.WAITING : NodeStatus.HistoryPhase.COMPLETE;
+      phase = NodeStatus.HistoryPhase.PARTIAL;
     }
     return new NodeStatus.History(
         config.serves(),

@@ -28,17 +28,21 @@ public record CursorFrames(HistoryState state) {
     CatchUpState saved = state.saved();
     saved
         .cursors()
-        .forEach((log, it) ->
-            share(log, it, areAdoptable && it.asOf().isPresent() ? adoptable : others, now));
+        .forEach((log, it) -> share(log, it, it.asOf().isPresent() ? adoptable : others, now));
     saved.vouched().forEach((log, it) -> share(log, it, others, now));
     adoptable.sort(Comparator.comparing(SharedCursor::age));
+    if (!isMember) {
+      others.clear();
+    }
+    if (!areAdoptable) {
+      others.addAll(0, adoptable);
+      adoptable.clear();
+    }
     List<Frame.History.Cursors> frames = new ArrayList<>();
     long end = state.memory().end();
     Duration completeAge = Ages.of(state.times().completeSince(), now);
     do {
-      frames.addFirst(
-          new Frame.History.Cursors(
-              end, completeAge, take(adoptable), isMember ? take(others) : List.of()));
+      frames.addFirst(new Frame.History.Cursors(end, completeAge, take(adoptable), take(others)));
     } while (isMember && !(adoptable.isEmpty() && others.isEmpty()));
     return frames;
   }

@@ -46,19 +46,17 @@ public final class LogServer {
    * What the server needs to know about this node.
    *
    * @param offers whether it offers transactions at all, as a read-only one does not
-   * @param withholdsRejected whether it leaves out what it has rejected, so that nobody may adopt
-   *     its cursors
+   * @param validates whether its log lacks what its validator has rejected, so that nobody may
+   *     adopt its cursors
    * @param isMember whether a peer belongs to this private network, and so may hold retention back
    * @param isRecent whether reconciliation offers a transaction; all others are old
-   * @param isRejected whether a subscriber has rejected a transaction, so that no peer gets it
    * @param isBeingSent whether the outbox is sending it, so that it must not cross the line again
    */
   public record Local(
       boolean offers,
-      boolean withholdsRejected,
+      boolean validates,
       Predicate<PeerId> isMember,
       Predicate<TxId> isRecent,
-      Predicate<TxId> isRejected,
       BiPredicate<PeerId, TxId> isBeingSent,
       Rounds rounds) {}
 
@@ -69,9 +67,6 @@ public final class LogServer {
 
   /** Limit for the requests for bodies of all readers, each of up to 50 KB. */
   private static final int MAX_REQUESTS = 64;
-
-  /** Large transactions per reader that may be fetched in chunks. A page has at most one. */
-  private static final int MAX_LARGE = 4 * LogQuery.MAX_PAGES;
 
   private static final class Reader {
     /** The request for the next page, until that is sent. */
@@ -96,8 +91,6 @@ public final class LogServer {
     final ArrayDeque<Frame.History.Bodies> frames = new ArrayDeque<>();
 
     int inLink;
-
-    final LinkedHashSet<TxId> large = new LinkedHashSet<>();
 
     boolean isFetching() {
       return isLoading || !requests.isEmpty() || !frames.isEmpty();
@@ -159,7 +152,7 @@ public final class LogServer {
       HistoryPage listed,
       Instant now,
       Effects out) {
-    Frame.History.Page page = toFrame(to, reader, ask, listed, now);
+    Frame.History.Page page = toFrame(to, ask, listed, now);
     LogQuery query = ask.query();
     PageDetails details = page.details();
     reader.run = details.run();
@@ -174,7 +167,7 @@ public final class LogServer {
     }
     if (details.isLast() && query.wantsCursors()) {
       new CursorFrames(state)
-          .forReader(local.isMember.test(to), !local.withholdsRejected(), now)
+          .forReader(local.isMember.test(to), !local.validates(), now)
           .forEach(frame -> out.send(to, frame));
     }
     if (!details.isLast() && query.pages() > 1) {
@@ -197,11 +190,15 @@ public final class LogServer {
   }
 
   private Frame.History.Page toFrame(
-      PeerId to, Reader reader, Frame.History.Ask ask, HistoryPage page, Instant now) {
+      PeerId to, Frame.History.Ask ask, HistoryPage page, Instant now) {
     long round = ask.query().agreedRound();
     List<Announcement> old = new ArrayList<>();
     List<Announcement> recent = new ArrayList<>();
     List<TxId> pruned = new ArrayList<>();
+    // Whatever a complete archive had pruned or forgotten comes later in its log.
+    boolean isWhole = config.serves() && ask.query().wantsHistory() && state.hasFullHistory();
+    boolean listsAll =
+        isWhole && ask.query().maxAge().isEmpty() && ask.query().startAge().isEmpty();
     long next = page.next();
     for (HistoryPage.Entry entry : page.entries()) {
       TxId id = entry.what().id();
@@ -210,19 +207,16 @@ public final class LogServer {
         next = entry.position() - 1;
         break;
       }
-      if (coverage == Coverage.HELD || local.isRejected.test(id)) {
+      if (coverage == Coverage.HELD) {
         continue;
       }
       if (!entry.hasBody()) {
-        pruned.add(id);
+        if (!isWhole) {
+          pruned.add(id);
+        }
         continue;
       }
       (local.isRecent.test(id) ? recent : old).add(entry.what());
-      if (entry.what().sizeBytes() > Frame.MAX_WHOLE
-          && reader.large.add(id)
-          && reader.large.size() > MAX_LARGE) {
-        reader.large.removeFirst();
-      }
     }
     PageDetails read = page.details();
     boolean isLast = read.isLast() || next < page.next();
@@ -241,12 +235,17 @@ public final class LogServer {
             isLast,
             pruned,
             oldAge,
-            read.omitted().stream().map(this::withSourcePosition).toList(),
+            listsAll ? List.of() : read.omitted().stream().map(this::withSourcePosition).toList(),
             state.losses().between(page.start(), isLast ? Long.MAX_VALUE : next, joinedAt),
             read.firstContact()
                 .map(it ->
-                    new PageDetails.FirstContact(
-                        it.start(), it.joinPosition(), Times.shorter(it.completeAge(), complete))));
+                    listsAll
+                        ? new PageDetails.FirstContact(
+                            0, it.joinPosition(), Ages.of(OptionalInstant.NONE, now), true)
+                        : new PageDetails.FirstContact(
+                            it.start(),
+                            it.joinPosition(),
+                            Times.shorter(it.completeAge(), complete))));
     return new Frame.History.Page(page.after(), old, recent, next, page.end(), details);
   }
 
@@ -271,16 +270,15 @@ public final class LogServer {
       return;
     }
     List<TxId> served = new ArrayList<>();
-    List<TxId> rejected = new ArrayList<>();
     List<TxId> deferred = new ArrayList<>();
     reader.isDeferring &= get.after() > reader.requestedAfter;
     reader.requestedAfter = get.after();
     for (TxId id : ids) {
       reader.isDeferring |= reader.run != 0 && local.isBeingSent.test(from, id);
-      (local.isRejected.test(id) ? rejected : reader.isDeferring ? deferred : served).add(id);
+      (reader.isDeferring ? deferred : served).add(id);
     }
     if (served.size() < ids.size()) {
-      out.send(from, new Frame.History.Unavailable(rejected, deferred));
+      out.send(from, new Frame.History.Unavailable(List.of(), deferred));
     }
     if (!served.isEmpty()) {
       reader.requests.add(served);
@@ -364,12 +362,6 @@ public final class LogServer {
   /** A peer is gone, and its requests with it. */
   public void onPeerDown(PeerId peer) {
     readers.remove(peer);
-  }
-
-  /** Whether a page named this large transaction to the peer, so that it may fetch its chunks. */
-  public boolean hasNamed(PeerId peer, TxId id) {
-    Reader reader = readers.get(peer);
-    return reader != null && reader.large.contains(id);
   }
 
   /** The number of peers that fetch bodies from this node. */

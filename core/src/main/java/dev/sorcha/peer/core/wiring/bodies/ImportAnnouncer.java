@@ -2,6 +2,7 @@ package dev.sorcha.peer.core.wiring.bodies;
 
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.gossip.Gossip;
+import dev.sorcha.peer.core.model.TxId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -48,12 +49,16 @@ final class ImportAnnouncer {
       intervalEnd = now.plus(INTERVAL);
       announced = 0;
     }
-    for (; announced < MAX_PER_INTERVAL && !waiting.isEmpty(); announced++) {
-      Announcement what = waiting.remove();
-      if (!gossip.holdings().isRejected(what.id())) {
+    while (announced < MAX_PER_INTERVAL && !waiting.isEmpty()) {
+      TxId id = waiting.element().id();
+      if (!gossip.holdings().withholds(id)) {
         // The file's writer is told too, because it may have been restored since.
-        gossip.broadcast().spreadToDependents(what, List.of());
+        gossip.broadcast().spreadToDependents(waiting.element(), List.of());
+        announced++;
+      } else if (gossip.holdings().isSaving(id)) {
+        return;
       }
+      waiting.remove();
     }
   }
 }

@@ -53,6 +53,7 @@ public final class Imports {
     int waiting;
     int stored;
     int known;
+    int invalid;
     boolean flushed = true;
     Optional<Report.Refusal> problem = Optional.empty();
     String detail = "";
@@ -149,6 +150,19 @@ public final class Imports {
     }
   }
 
+  /** The validator has rejected a transaction. */
+  public void onInvalid(TxId id, Effects out) {
+    if (staging.remove(id) != null) {
+      large.onImportEnded(id);
+    }
+    Batch batch = saving.remove(id);
+    if (batch != null) {
+      batch.invalid++;
+      batch.waiting--;
+      answerIfDone(batch, out);
+    }
+  }
+
   /** An fsync has returned. */
   public void onFlushed(Effects out) {
     saving.values().forEach(batch -> batch.flushed = true);
@@ -193,7 +207,8 @@ public final class Imports {
     if (batch.flushed) {
       out.tell(
           batch.replyTo,
-          new Report.Imported(batch.stored, batch.known, batch.problem, batch.detail));
+          new Report.Imported(
+              batch.stored, batch.known, batch.invalid, batch.problem, batch.detail));
     } else {
       committed.add(batch);
     }

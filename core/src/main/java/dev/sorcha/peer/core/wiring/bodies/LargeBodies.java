@@ -18,7 +18,6 @@ import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.Gossip;
 import dev.sorcha.peer.core.gossip.LargeAnnouncement;
-import dev.sorcha.peer.core.history.serving.LogServer;
 import dev.sorcha.peer.core.link.Links;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
@@ -153,13 +152,11 @@ public final class LargeBodies {
   }
 
   /** Returns provable faults of peers. */
-  public List<Transfers.Fault> onFrame(
-      PeerId from, Frame.Large frame, LogServer log, Instant now, Effects out) {
+  public List<Transfers.Fault> onFrame(PeerId from, Frame.Large frame, Instant now, Effects out) {
     switch (frame) {
-      case Frame.Large.AskContents(var id) ->
-          server.onAskContents(from, id, serves(from, id, log), out);
+      case Frame.Large.AskContents(var id) -> server.onAskContents(from, id, /* held= */ true, out);
       case Frame.Large.AskPieces(var id, var chunkIndexes) ->
-          server.onAskPieces(from, id, chunkIndexes, serves(from, id, log), out);
+          server.onAskPieces(from, id, chunkIndexes, /* held= */ true, out);
       case Frame.Large.Contents(var id, var manifest) ->
           transfers.onContents(from, id, manifest, now, out);
       case Frame.Large.Piece(var id, var chunkIndex, var chunk) -> {
@@ -168,13 +165,6 @@ public final class LargeBodies {
       case Frame.Large.Lacks(var id) -> transfers.onLacks(from, id, "does not have it", now, out);
     }
     return List.of();
-  }
-
-  /** Old transactions are not in gossip's set. */
-  private boolean serves(PeerId to, TxId id, LogServer log) {
-    return gossip.holdings().serves(id)
-        || log.hasNamed(to, id)
-        || gossip.holdings().mayHaveOnDisk(id);
   }
 
   public void onCallFailed(
@@ -201,7 +191,7 @@ public final class LargeBodies {
     if (banned) {
       out.respond(replyTo, new Response.NoPart(request));
     } else {
-      server.onAsked(from, request, replyTo, gossip.holdings().serves(request.id()), out);
+      server.onAsked(from, request, replyTo, gossip.holdings().isSeen(request.id()), out);
     }
   }
 
@@ -221,7 +211,6 @@ public final class LargeBodies {
   }
 
   public void onSaveFailed(TxId id, String detail, Effects out) {
-    out.publish(new NodeEvent.StorageFailed(id, detail));
     transfers.onSaveFailed(id, detail, out);
     gossip.refetches().onArrived(id);
     repairs.remove(id);
@@ -248,9 +237,9 @@ public final class LargeBodies {
         });
   }
 
-  /** The store has dropped a body as a duplicate, so its transfer ends without an announcement. */
-  public void onDropped(TxId id) {
-    var _ = transfers.onKept(id);
+  /** Ends the transfer of a dropped body. Returns the peers that wanted custody. */
+  public List<PeerId> onDropped(TxId id) {
+    return transfers.onKept(id).map(Transfers.Arrived::wantCustody).orElse(List.of());
   }
 
   /** An own submission is durable. Returns the peers that had announced it before. */

@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -130,10 +131,9 @@ public final class CatchUp {
     var served =
         new LogServer.Local(
             config.roles().distributes(),
-            config.gossip().obeysVerdicts(),
+            config.gossip().validates(),
             members::isPresent,
             reading.held::isOffered,
-            gossip.holdings()::isRejected,
             outbox::isBeingSentTo,
             reconcile::coverage);
     this.server = new LogServer(config.history(), served, state);
@@ -253,6 +253,15 @@ public final class CatchUp {
         || (members.isLeaf(from) && leaves.onFrame(from, frame, now, out));
   }
 
+  /** Finds out whether a transaction is stored here and a leaf may have it. */
+  public void lookUpForLeaf(PeerId leaf, TxId id, BiConsumer<Boolean, Effects> then, Effects out) {
+    leaves.lookUp(
+        leaf,
+        List.of(id),
+        (permitted, next) -> then.accept(!permitted.orElse(List.of()).isEmpty(), next),
+        out);
+  }
+
   /** Returns a provable fault of the sender, if there is one. */
   public Optional<String> onFrame(PeerId from, Frame.History frame, Instant now, Effects out) {
     switch (frame) {
@@ -363,6 +372,7 @@ public final class CatchUp {
       links.reachable().forEach(hub -> reader.plan(hub, now));
     }
     reader.onTick(now, out);
+    reader.checkHistory(awaitsArchive(), now);
     inquiries.onTick(now);
     hints.server().onTick();
     questions.onTick(now, out);
@@ -391,15 +401,19 @@ public final class CatchUp {
     return members.isPresent(peer) && !members.isLeaf(peer);
   }
 
+  /** The first archive node of a network has nobody to wait for. */
+  private boolean awaitsArchive() {
+    return reader.progress().awaitsArchive()
+        && (!config.history().serves() || !directory.archives().isEmpty());
+  }
+
   public Report.Neighbours neighbours(Instant now) {
     List<PeerId> answering = inquiries.answering();
     return new Report.Neighbours(
         (!links.reachable().isEmpty() || directory.state() == NetworkState.STANDALONE)
             && !isFetching(now),
         reader.areLogsRead(now),
-        // The first archive node of a network has nobody to wait for.
-        reader.progress().awaitsArchive()
-            && (!config.history().serves() || !directory.archives().isEmpty()),
+        awaitsArchive(),
         answering,
         links.reachable().stream()
             .filter(it -> !answering.contains(it) && !knownPeers.isReadOnly(it))
@@ -422,7 +436,7 @@ public final class CatchUp {
   }
 
   public NodeStatus.History history() {
-    return reader.progress().history(server.fetching());
+    return reader.progress().history(server.fetching(), reader.mayLackSome());
   }
 
   public NodeStatus.CatchingUp status(Instant now) {

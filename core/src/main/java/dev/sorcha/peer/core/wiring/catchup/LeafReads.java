@@ -36,7 +36,7 @@ final class LeafReads {
   LeafReads(Gossip gossip, LargeBodies large, HistoryState state) {
     this.gossip = gossip;
     this.large = large;
-    this.pages = new LeafPages(state, gossip.holdings()::isRejected);
+    this.pages = new LeafPages(state);
   }
 
   LeafBodies bodies() {
@@ -55,7 +55,10 @@ final class LeafReads {
               out);
       case Frame.Get(var ids) ->
           lookUp(
-              leaf, ids, (permitted, next) -> sendWhole(leaf, ids, servable(permitted), next), out);
+              leaf,
+              ids,
+              (permitted, next) -> sendWhole(leaf, ids, permitted.orElse(List.of()), next),
+              out);
       case Frame.Large.AskContents(var id) ->
           lookUpLarge(
               leaf,
@@ -75,7 +78,7 @@ final class LeafReads {
     return true;
   }
 
-  private void lookUp(PeerId leaf, List<TxId> ids, LeafLookups.Answer answer, Effects out) {
+  void lookUp(PeerId leaf, List<TxId> ids, LeafLookups.Answer answer, Effects out) {
     lookups.add(new Effect.LookUpForLeaf(leaf, OptionalLong.empty(), ids), answer, out);
   }
 
@@ -88,15 +91,9 @@ final class LeafReads {
           if (permitted.isEmpty()) {
             next.send(leaf, new Frame.History.Refused());
           }
-          answer.accept(!servable(permitted).isEmpty(), next);
+          answer.accept(!permitted.orElse(List.of()).isEmpty(), next);
         },
         out);
-  }
-
-  private List<Announcement> servable(Optional<List<Announcement>> permitted) {
-    return permitted.orElse(List.of()).stream()
-        .filter(it -> !gossip.holdings().isRejected(it.id()))
-        .toList();
   }
 
   private void sendListed(
@@ -107,7 +104,9 @@ final class LeafReads {
       return;
     }
     List<Announcement> served =
-        servable(permitted).stream().filter(it -> it.sizeBytes() <= Frame.MAX_WHOLE).toList();
+        permitted.orElse(List.of()).stream()
+            .filter(it -> it.sizeBytes() <= Frame.MAX_WHOLE)
+            .toList();
     List<TxId> absent = without(ids, served);
     if (!absent.isEmpty()) {
       out.send(leaf, new Frame.History.Unavailable(absent, List.of()));

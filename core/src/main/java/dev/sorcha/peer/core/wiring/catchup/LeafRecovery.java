@@ -143,14 +143,6 @@ public final class LeafRecovery implements LeafComparisons.Hub {
         .isPresent();
   }
 
-  @Override
-  public boolean isSelf(PeerId origin) {
-    return members
-        .memberOf(origin)
-        .filter(it -> it.keys().contains(config.self().id()))
-        .isPresent();
-  }
-
   /** Without hints, the hub could not tell a lost envelope from one in the leaf's backlog. */
   @Override
   public PriorityTopics priorityOf(PeerId leaf) {

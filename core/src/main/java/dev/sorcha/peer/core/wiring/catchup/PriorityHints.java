@@ -160,7 +160,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
 
   @Override
   public boolean isFlushed(TxId id) {
-    return gossip.acks().mayConfirm(id) || isRejected(id);
+    return gossip.acks().mayConfirm(id);
   }
 
   @Override
@@ -188,12 +188,7 @@ public final class PriorityHints implements HintReader.Local, HintServer.Local {
   @Override
   public boolean isOfferedTo(PeerId peer, TxId id) {
     // The index may hear of a commit before gossip does.
-    return !isRejected(id) && (members.isLeaf(peer) || isRecent.test(id) || isSaving(id));
-  }
-
-  @Override
-  public boolean isRejected(TxId id) {
-    return gossip.holdings().isRejected(id);
+    return members.isLeaf(peer) || isRecent.test(id) || isSaving(id);
   }
 
   @Override

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 /**
  * Audit connections: compares transactions with random peers without a link, one at a time.
  * Otherwise neighbours that all withhold a transaction could keep it from this node forever
- * (docs/adr/0021). A full mesh has no such peers, and a node with too few links dials for links
+ * (design/adr/0021). A full mesh has no such peers, and a node with too few links dials for links
  * first.
  *
  * <p>A visited peer that brings more than all neighbours together since the last visit becomes a

@@ -206,7 +206,7 @@ public final class LinkedPeers {
           claim, links.streams().hostOf(link), links.streams().dialledOf(link), now, out);
     }
     if (hello.isTooOld()) {
-      directory.onTurnedAway(from, now, out);
+      directory.onTooOld(from, now, out);
       directory.redials().onRefused(from);
       links.streams().refuse(link, out);
       return;

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Replaces half of the randomly chosen links by links to near peers, one at a time. Transactions
- * then mostly take short hops, and a few long ones (docs/adr/0035). Networks with a full mesh, or
+ * then mostly take short hops, and a few long ones (design/adr/0035). Networks with a full mesh, or
  * in one place, do not need this.
  *
  * <pre>

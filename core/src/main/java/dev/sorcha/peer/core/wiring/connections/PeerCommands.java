@@ -1,5 +1,6 @@
 package dev.sorcha.peer.core.wiring.connections;
 
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.CloseReason;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.ReplyTo;
@@ -50,7 +51,7 @@ public final class PeerCommands {
     }
     dialling.dialBootstraps(now, out);
     links.ladder().onNetworkChanged(now, out);
-    int checks = directory.refresh(now, out);
+    int checks = directory.refresh(now, out) + directory.checkDeparted(now, out);
     dialling.reconsider();
     int dials = directory.bootstrapsToDial(at -> !links.dials().contains(at)).size();
     out.tell(replyTo, new Report.Refreshing(checks, dials));
@@ -59,6 +60,9 @@ public final class PeerCommands {
   public void onRemovalAsked(
       PeerId peer, ReplyTo<Report.Removed> replyTo, Instant now, Effects out) {
     boolean known = directory.remove(peer, out);
+    if (known) {
+      out.save(new Change.Forget(peer));
+    }
     lifecycle.cutOff(peer, CloseReason.REMOVED, "removed by the operator", now, out);
     directory.assess(out);
     out.tell(replyTo, new Report.Removed(peer, known));

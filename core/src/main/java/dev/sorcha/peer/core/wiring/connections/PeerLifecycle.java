@@ -137,7 +137,23 @@ public final class PeerLifecycle implements MembershipControl.Connections {
   @Override
   public void onRemoved(PeerId peer, Optional<PeerId> successor, Instant now, Effects out) {
     directory.onRemoved(peer, successor, now, out);
-    cutOff(peer, CloseReason.EXCLUDED, "removed from the network", now, out);
+    exclude(peer, successor, "removed from the network", now, out);
+  }
+
+  @Override
+  public void onRevoked(PeerId peer, Instant now, Effects out) {
+    directory.onRevoked(peer, now, out);
+    exclude(peer, Optional.empty(), "its certificate is revoked", now, out);
+  }
+
+  @Override
+  public void onReinstated(PeerId peer) {
+    directory.onReinstated(peer);
+  }
+
+  private void exclude(
+      PeerId peer, Optional<PeerId> successor, String reason, Instant now, Effects out) {
+    cutOff(peer, CloseReason.EXCLUDED, reason, now, out);
     knownPeers.forget();
     transactions.onRemoved(peer, successor, now, out);
     directory.assess(out);

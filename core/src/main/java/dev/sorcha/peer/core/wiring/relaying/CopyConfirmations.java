@@ -67,7 +67,7 @@ public final class CopyConfirmations {
   }
 
   private boolean isSettled(Input.CopiesRequested request) {
-    return request.ids().stream().allMatch(id -> isFlushed(id) || gossip.holdings().isRejected(id));
+    return request.ids().stream().allMatch(this::isFlushed);
   }
 
   private boolean isFlushed(TxId id) {
@@ -94,7 +94,7 @@ public final class CopyConfirmations {
   }
 
   private CopyStates.State stateOf(TxId id, boolean isStored) {
-    if (gossip.holdings().isRejected(id)) {
+    if (gossip.seen().isInvalid(id)) {
       return CopyStates.State.REFUSED;
     }
     // A backlog may be longer than the seen set, so the store's word decides.

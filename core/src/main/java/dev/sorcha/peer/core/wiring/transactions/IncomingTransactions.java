@@ -141,8 +141,10 @@ public final class IncomingTransactions {
       Transaction transaction,
       Instant now,
       Effects out) {
-    if (verdict == BodyVerdict.NEW || verdict == BodyVerdict.UNASKED) {
-      senders.onNewTransaction(from, verdict == BodyVerdict.NEW, now, out);
+    boolean wasInvited = verdict == BodyVerdict.NEW;
+    if ((wasInvited || verdict == BodyVerdict.UNASKED)
+        && !gossip.bodies().defers(claimed, from, wasInvited)) {
+      senders.onNewTransaction(from, wasInvited, now, out);
     }
     if (verdict == BodyVerdict.WRONG_BYTES) {
       gossip.refetches().onWrongBytes(from, claimed);
@@ -232,7 +234,7 @@ public final class IncomingTransactions {
   }
 
   public void onLarge(PeerId from, Frame.Large frame, Instant now, Effects out) {
-    blame(large.onFrame(from, frame, catchUp.server(), now, out), now, out);
+    blame(large.onFrame(from, frame, now, out), now, out);
   }
 
   public void onPart(

@@ -59,21 +59,15 @@ public final class LeafSubmissions {
     }
     List<Announcement> taken = new ArrayList<>();
     List<TxId> tooLarge = new ArrayList<>();
-    List<TxId> rejected = new ArrayList<>();
     for (Announcement entry : announce.entries()) {
       if (intake.isTooLarge(entry.sizeBytes())) {
         tooLarge.add(entry.id());
-      } else if (gossip.holdings().isRejected(entry.id())) {
-        rejected.add(entry.id());
       } else {
         taken.add(entry);
       }
     }
     if (!tooLarge.isEmpty()) {
       out.send(leaf, new Frame.Declined(tooLarge, DeclineReason.TOO_LARGE));
-    }
-    if (!rejected.isEmpty()) {
-      out.send(leaf, new Frame.Declined(rejected, DeclineReason.OTHER));
     }
     if (announce.urgent()) {
       incoming.onUrgent(leaf, taken.stream().map(Announcement::id).toList(), now, out);

@@ -3,7 +3,9 @@ package dev.sorcha.peer.core.wiring.transactions;
 import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.BodiesFor;
 import dev.sorcha.peer.core.boundary.Change;
+import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LoadFor;
 import dev.sorcha.peer.core.boundary.NodeEvent;
@@ -11,7 +13,7 @@ import dev.sorcha.peer.core.boundary.PieceFor;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Router;
 import dev.sorcha.peer.core.gossip.Gossip;
-import dev.sorcha.peer.core.gossip.GossipConfig;
+import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.core.outbox.Outbox;
@@ -19,30 +21,33 @@ import dev.sorcha.peer.core.wiring.bodies.Imports;
 import dev.sorcha.peer.core.wiring.bodies.LargeBodies;
 import dev.sorcha.peer.core.wiring.catchup.CatchUp;
 import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Passes on what the store has saved and read to the state machines that wait for it. */
 public final class StoreResults {
 
-  private final GossipConfig config;
   private final Gossip gossip;
   private final LargeBodies large;
   private final Outbox outbox;
   private final CatchUp catchUp;
   private final Submissions submissions;
   private final Imports imports;
+  private final Senders senders;
   private final UnsavedBodies unsaved;
 
   public StoreResults(
-      GossipConfig config,
       Gossip gossip,
       LargeBodies large,
       Outbox outbox,
       CatchUp catchUp,
       Submissions submissions,
       Imports imports,
+      Senders senders,
       Router routes) {
-    this.config = config;
+    this.senders = senders;
     this.gossip = gossip;
     this.large = large;
     this.outbox = outbox;
@@ -65,6 +70,10 @@ public final class StoreResults {
         !imports.isSaving(id)
             && kept.laterRecords() >= gossip.seen().maxOffered()
             && !gossip.holdings().isSeen(id);
+    gossip
+        .bodies()
+        .onKept(id, now, out)
+        .ifPresent(first -> senders.onNewTransaction(first.from(), first.wasInvited(), now, out));
     gossip.onKept(id);
     unsaved.onKept(id);
     if (kept.flushed()) {
@@ -81,13 +90,27 @@ public final class StoreResults {
     imports.onKept(id, kept.flushed(), kept.already(), out);
   }
 
-  /** The store has recognised a duplicate. Whatever waits for the transaction goes on. */
+  /** A transaction is a duplicate, or invalid. Whatever waits for it goes on. */
   public void onDropped(Input.Dropped dropped, Instant now, Effects out) {
     TxId id = dropped.id();
-    gossip.onDropped(new Announcement(id, dropped.sizeBytes()));
-    large.onDropped(id);
+    boolean isInvalid = dropped.rejection().isPresent();
+    Set<PeerId> wantCustody =
+        new LinkedHashSet<>(gossip.onDropped(new Announcement(id, dropped.sizeBytes()), isInvalid));
+    wantCustody.addAll(large.onDropped(id));
+    if (isInvalid) {
+      var declined =
+          new Frame.Declined(List.of(id), DeclineReason.INVALID, dropped.rejection().get());
+      wantCustody.forEach(peer -> out.send(peer, declined));
+      imports.onInvalid(id, out);
+    }
     unsaved.onKept(id);
     catchUp.onKept(id, now, out);
+  }
+
+  /** Fetches what the validator has rejected again, as far as the neighbours' logs have it. */
+  public void onInvalidRetried() {
+    gossip.seen().forgetInvalid();
+    catchUp.reader().readAgain();
   }
 
   /** An fsync has returned. */
@@ -105,13 +128,19 @@ public final class StoreResults {
   /** The store has refused a change, or has failed to save it. */
   public void onNotSaved(
       Change.OfBody change, Report.Refusal code, String detail, Instant now, Effects out) {
+    boolean isDiskAtFault = code != Report.Refusal.VALIDATOR_ABSENT;
     switch (change) {
       case Change.Accept(var transaction, _, _) ->
           submissions.onNotSaved(transaction.id(), code, detail, now, out);
       case Change.Keep(var transaction, var from, _, _, _) -> {
         unsaved.onNotSaved(from, new Announcement(transaction.id(), transaction.size()));
-        gossip.refetches().onArrived(transaction.id());
-        gossip.onSaveFailed(transaction.id(), detail, out);
+        // No change of the storage's state follows a full queue, so the usual attempts go on.
+        if (code != Report.Refusal.QUEUE_FULL) {
+          gossip.refetches().onArrived(transaction.id());
+        }
+        if (gossip.onSaveFailed(transaction.id()) && isDiskAtFault) {
+          out.publish(new NodeEvent.StorageFailed(transaction.id(), detail));
+        }
         catchUp.recovery().comparisons().onSaveFailed();
         catchUp.reader().onSaveFailed(transaction.id(), detail, now, out);
       }
@@ -119,32 +148,20 @@ public final class StoreResults {
           submissions.onNotSaved(id, code, detail, now, out);
       case Change.Large.Stage stage -> {
         large.transfers().forEachSource(stage.id(), unsaved::onNotSaved);
+        out.publish(new NodeEvent.StorageFailed(stage.id(), detail));
         large.onSaveFailed(stage.id(), detail, out);
         catchUp.reader().onSaveFailed(stage.id(), detail, now, out);
       }
       case Change.Large.Keep(var id, var size, var from, _, _) -> {
         unsaved.onNotSaved(from, new Announcement(id, size));
+        if (isDiskAtFault) {
+          out.publish(new NodeEvent.StorageFailed(id, detail));
+        }
         large.onSaveFailed(id, detail, out);
         catchUp.reader().onSaveFailed(id, detail, now, out);
       }
     }
     imports.onNotSaved(change, code, detail, out);
-  }
-
-  /**
-   * Stops spreading a transaction that a local subscriber rejects, if the configuration says so. An
-   * own submission is spread regardless: its submitter has a promise.
-   */
-  public void onJudged(Input.Judged judged, Effects out) {
-    boolean stops = judged.rejected() && config.obeysVerdicts() && !outbox.isPromised(judged.id());
-    if (stops) {
-      gossip.onRejected(judged.id());
-    } else {
-      gossip.holdings().tolerate(judged.id(), judged.sizeBytes());
-    }
-    if (!judged.accepted()) {
-      out.publish(new NodeEvent.Rejected(judged.id(), judged.subscriber(), judged.reason(), stops));
-    }
   }
 
   public void onLoaded(

@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Announcement;
 import dev.sorcha.peer.core.boundary.DeclineReason;
 import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
@@ -63,9 +64,6 @@ public final class Submissions {
 
   public void onStarted(StoredState stored, Instant now, Effects out) {
     outbox.onStarted(stored, now, out);
-    if (config.gossip().obeysVerdicts()) {
-      stored.rejected().stream().filter(id -> !outbox.isPromised(id)).forEach(gossip::onRejected);
-    }
   }
 
   public void onSubmitted(Input.Submitted submitted, Instant now, Effects out) {
@@ -141,10 +139,9 @@ public final class Submissions {
     reconcile.onKnown(id, now, out);
   }
 
-  /** Serves a submission even if its bytes had been pruned, or a subscriber has rejected them. */
+  /** Serves a submission even if its bytes had been pruned. */
   private void serve(Outbox.Own own, Instant now, Effects out) {
     TxId id = own.what().id();
-    gossip.holdings().tolerate(id, (int) own.what().sizeBytes());
     if (own.wasAppended()) {
       gossip.onOwnFlushed(id);
     }
@@ -168,12 +165,6 @@ public final class Submissions {
     return outbox
         .statusOf(id, held)
         .with(large.transfers().arriving(id), large.server().sentOf(id));
-  }
-
-  /** A subscriber may have rejected an entry while it was on disk. It is spread regardless. */
-  public void onSpillAnswered(Input.SpillAnswered response, Instant now, Effects out) {
-    response.rows().forEach(row -> gossip.holdings().tolerate(row.id(), row.sizeBytes()));
-    outbox.onSpillAnswered(response, now, out);
   }
 
   public void onBodiesLoaded(List<TxId> ids, List<Transaction> bodies, Instant now, Effects out) {
@@ -246,14 +237,15 @@ public final class Submissions {
     outbox.custody().onStored(from, ids, now, out);
   }
 
-  public void onDeclined(
-      PeerId from, List<TxId> ids, DeclineReason reason, Instant now, Effects out) {
+  public void onDeclined(PeerId from, Frame.Declined declined, Instant now, Effects out) {
+    List<TxId> ids = declined.ids();
+    DeclineReason reason = declined.reason();
     gossip.onSettled(from, ids);
     if (reason == DeclineReason.TOPIC_NOT_GRANTED && membership.differsFrom(from)) {
       // The hub may lack a new grant. It is asked again while the statements are exchanged.
       return;
     }
-    ids.forEach(id -> outbox.custody().onDeclined(from, id, reason, now, out));
+    ids.forEach(id -> outbox.custody().onDeclined(from, id, reason, declined.detail(), now, out));
   }
 
   // Custody of peers without our frames.
@@ -293,7 +285,7 @@ public final class Submissions {
         && outbox.custody().hasUncountedFetch(from, id, ack.willRequest())) {
       outbox.custody().onStored(from, id, now, out);
     } else if (!ack.alreadyKnown() && !ack.willRequest()) {
-      outbox.custody().onDeclined(from, id, DeclineReason.OTHER, now, out);
+      outbox.custody().onDeclined(from, id, DeclineReason.OTHER, "", now, out);
     }
   }
 }

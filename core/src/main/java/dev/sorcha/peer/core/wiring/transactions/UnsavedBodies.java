@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.wiring.transactions;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.Dialect;
 import dev.sorcha.peer.core.boundary.Effects;
 import dev.sorcha.peer.core.boundary.NodeEvent;
 import dev.sorcha.peer.core.boundary.Router;
@@ -13,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * Remembers the transactions from peers without a stream that the store could not save, and fetches
+ * Remembers the transactions from peers without our link that the store could not save, and fetches
  * them again when it can. Such a peer has no log to read, and announces a transaction only once.
  */
 final class UnsavedBodies {
@@ -34,7 +35,7 @@ final class UnsavedBodies {
   }
 
   void onNotSaved(PeerId from, Announcement what) {
-    if (!isReachedWithoutStream(from)) {
+    if (!isReachedWithoutLog(from)) {
       return;
     }
     unsaved.put(what.id(), new Unsaved(from, what));
@@ -48,10 +49,10 @@ final class UnsavedBodies {
     unsaved.remove(id);
   }
 
-  /** A peer that has left or opened a stream meanwhile is caught up with as after any absence. */
+  /** A peer that has left or opened our link meanwhile is caught up with as after any absence. */
   void onStorageRecovered(Instant now, Effects out) {
     List<Unsaved> wanted =
-        unsaved.values().stream().filter(it -> isReachedWithoutStream(it.from())).toList();
+        unsaved.values().stream().filter(it -> isReachedWithoutLog(it.from())).toList();
     if (hasOverflowed) {
       out.publish(new NodeEvent.TransactionsMissed(List.of(), Duration.ZERO));
     }
@@ -60,7 +61,11 @@ final class UnsavedBodies {
     wanted.forEach(it -> gossip.onAnnounce(it.from(), List.of(it.what()), false, now, out));
   }
 
-  private boolean isReachedWithoutStream(PeerId peer) {
-    return routes.route(peer) instanceof Router.Route.Unary;
+  private boolean isReachedWithoutLog(PeerId peer) {
+    return switch (routes.route(peer)) {
+      case Router.Route.Unary _ -> true;
+      case Router.Route.Stream(_, var dialect) -> dialect == Dialect.LEGACY;
+      case Router.Route.None _ -> false;
+    };
   }
 }

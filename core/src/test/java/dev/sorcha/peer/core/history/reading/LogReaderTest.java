@@ -136,6 +136,31 @@ final class LogReaderTest {
     assertThat(hasCursorAt(HUB, 1)).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void logIsReadAgainFromItsBeginningAndWhatItHasPrunedSinceIsNoLoss(boolean isLinked) {
+    Transaction pruned = tx("pruned");
+    node.saved.addAll(List.of(BODY, pruned));
+    link(HUB);
+    page(HUB, List.of(has(BODY), has(pruned)), List.of());
+    node.saved.clear();
+    if (!isLinked) {
+      reader.onPeerDown(HUB, now, out);
+    }
+
+    reader.readAgain();
+    endBatch();
+    link(HUB);
+
+    assertThat(lastAskTo(HUB).after()).isZero();
+    page(HUB, List.of(has(BODY)), List.of(pruned.id()));
+    supply(HUB, BODY);
+    pass(40);
+    assertThat(node.saved).containsExactly(BODY);
+    assertThat(hasCursorAt(HUB, 2)).isTrue();
+    assertThat(losses()).isEmpty();
+  }
+
   @Test
   void logOfAMemberWithANewKeyIsReadFromTheCursorOfItsEarlierKey() {
     node.saved.add(BODY);

@@ -51,7 +51,6 @@ final class LogServerTest {
           false,
           MEMBER::equals,
           _ -> false,
-          _ -> false,
           (_, id) -> outbox.contains(id),
           (_, _, _) -> Coverage.UNKNOWN);
   private final LogServer server = new LogServer(HistoryConfig.DEFAULT, local, state);

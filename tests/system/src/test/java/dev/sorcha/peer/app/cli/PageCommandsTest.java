@@ -60,7 +60,7 @@ final class PageCommandsTest {
   static Set<String> commands() throws IOException {
     Set<String> commands = new TreeSet<>();
     for (String page : Pages.all()) {
-      for (String code : code(Checkout.read(page))) {
+      for (String code : code(Pages.read(page))) {
         Matcher found = COMMAND.matcher(code);
         for (int from = 0; found.find(from); from = found.start() + 1) {
           String command = found.group(1) == null ? found.group(2) : found.group(1);
@@ -110,7 +110,7 @@ final class PageCommandsTest {
   static Set<String> options() throws IOException {
     Set<String> options = new TreeSet<>();
     for (String page : Pages.all()) {
-      for (String code : Pages.code(Pages.withoutBlocks(Checkout.read(page)))) {
+      for (String code : Pages.code(Pages.withoutBlocks(Pages.read(page)))) {
         if (code.startsWith("--")) {
           OPTION.matcher(code).results().forEach(it -> options.add(page + ": " + it.group()));
         }

@@ -51,9 +51,13 @@ final class RecommendedCommandsIT {
           "sketch",
           "bundle");
 
-  /** These need a private network and are only parsed here. */
-  private static final Pattern OF_MEMBERS =
-      Pattern.compile("network (change-key|invite|join|remove|renew-root|take-over|withdraw)\\b.*");
+  /** These need a private network or a validator, and are only parsed here. */
+  private static final Pattern OF_OTHER_NODES =
+      Pattern.compile(
+          "(network"
+              + " (change-key|invite|join|remove|renew-root|rights|take-over|withdraw)|invalid)\\b.*");
+
+  private static final Map<String, String> CONSTANTS = Map.of("%d", "0", "RIGHTS", "read");
 
   @TempDir private static Path root = Path.of("");
   private static LocalNodes nodes = new LocalNodes(root);
@@ -127,10 +131,10 @@ final class RecommendedCommandsIT {
   void recommendedCommandIsValid(String command) {
     String[] words =
         Stream.of(command.split(" "))
-            .map(word -> examples.getOrDefault(word, word))
+            .map(word -> examples.getOrDefault(word, CONSTANTS.getOrDefault(word, word)))
             .toArray(String[]::new);
     if (ENDLESS.contains(words[0])
-        || OF_MEMBERS.matcher(command).matches()
+        || OF_OTHER_NODES.matcher(command).matches()
         || command.contains("--help")
         || command.contains("--wait")) {
       Cli.commandLine(Console.ofProcess()).parseArgs(words);

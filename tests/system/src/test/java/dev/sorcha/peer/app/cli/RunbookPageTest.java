@@ -3,8 +3,6 @@ package dev.sorcha.peer.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.app.cli.terminal.ExitCode;
-import dev.sorcha.peer.core.health.FindingCode;
-import dev.sorcha.peer.core.health.Severity;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
 import java.io.IOException;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,27 +56,6 @@ final class RunbookPageTest {
   }
 
   @Test
-  void eachFindingThatCanFireAnAlertHasOneRow() throws IOException {
-    List<String> codes =
-        Stream.of(FindingCode.values())
-            .filter(code -> code.severity() != Severity.INFO)
-            .flatMap(RunbookPageTest::withCauses)
-            .map(FindingCode::word)
-            .distinct()
-            .toList();
-
-    List<String> rows = Pages.code(String.join("\n", Pages.firstCells(PAGE, "Findings")));
-
-    assertThat(rows).containsExactlyInAnyOrderElementsOf(codes);
-  }
-
-  /** A cause takes the severity of its consequence. */
-  private static Stream<FindingCode> withCauses(FindingCode code) {
-    return Stream.concat(
-        Stream.of(code), code.consequenceOf().stream().flatMap(RunbookPageTest::withCauses));
-  }
-
-  @Test
   void eachExitCodeHasOneRow() throws Exception {
     List<String> codes = new ArrayList<>();
     for (Field code : ExitCode.class.getFields()) {
@@ -90,29 +66,6 @@ final class RunbookPageTest {
         Pages.firstCells(PAGE, "Exit codes").stream().filter(cell -> !cell.equals("code")).toList();
 
     assertThat(rows).containsExactlyInAnyOrderElementsOf(codes);
-  }
-
-  /** {@code DatabaseLocationIT} runs these steps. */
-  @Test
-  void rescueSubmitsTheOutboxAndDeadLettersOfAnUnusedDatabase() throws IOException {
-    assertThat(Pages.section(PAGE, "Unused database"))
-        .containsSubsequence(
-            "set -e",
-            "sorcha-peer export",
-            "sorcha-peer import",
-            "sorcha-peer outbox --data-dir ./rescue --limit 0",
-            "sorcha-peer dead",
-            "sorcha-peer get",
-            "sorcha-peer submit");
-  }
-
-  @Test
-  void rescueNodeAsksNeitherPublicServersNorTheRouter() throws IOException {
-    assertThat(Pages.section(PAGE, "Unused database"))
-        .contains(
-            "PeerService__NetworkAddress__StunServers='[]'",
-            "PeerService__NetworkAddress__HttpLookupServices='[]'",
-            "PeerService__NetworkAddress__PortMapping=false");
   }
 
   @Test

@@ -26,6 +26,7 @@ record PageNames(Surface surface) {
     rows(pages, "key | value | default").forEach(row -> offerAll("configuration key", row[0]));
     rows(pages, "event | level").forEach(row -> offerAll("event", row[0]));
     rows(pages, "severity | codes").forEach(row -> offerAll("finding", row[1]));
+    rows(pages, "finding | severity").forEach(row -> offerAll("finding", row[0]));
   }
 
   private void command(MatchResult head, String section) {

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.app.cli.CliNames;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
 import java.io.IOException;
@@ -37,6 +38,7 @@ record Sources(Map<String, String> files) {
         files.put(path, Files.readString(file));
       }
     }
+    files.put(CliNames.REFERENCE_PAGE, CliNames.referencePage());
     return new Sources(files);
   }
 

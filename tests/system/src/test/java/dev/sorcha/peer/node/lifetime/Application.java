@@ -119,7 +119,7 @@ final class Application implements FeedReader.Listener {
     if (body.isEmpty()
         && world.holdings.copies(node, entry.tracked).stream().allMatch(Copy::isHeld)) {
       world.transcript.violated(
-          Promise.GAPS_HAVE_A_CAUSE, "%s gets %s without its bytes", this, entry.tracked);
+          Promise.REACHES_EVERYONE, "%s gets %s without its bytes", this, entry.tracked);
     }
     if (row.sequence() > highest) {
       node.history
@@ -151,7 +151,7 @@ final class Application implements FeedReader.Listener {
             cause -> skipped.put(entry.tracked, cause),
             () ->
                 world.transcript.violated(
-                    Promise.GAPS_HAVE_A_CAUSE,
+                    Promise.REACHES_EVERYONE,
                     "%s skips %s, %s",
                     this,
                     entry.tracked,

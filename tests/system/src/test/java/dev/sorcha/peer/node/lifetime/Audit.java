@@ -13,9 +13,6 @@ import java.util.Set;
 
 /** Checks the promises that take time, after all faults have ended and the network has settled. */
 final class Audit {
-  /** A transaction reaches the nodes that are linked to its holders within this time. */
-  private static final Duration SPREAD_TIME = Duration.ofSeconds(2);
-
   /** Nodes tell each other ages, which the time in transit makes inexact. */
   private static final Duration DATING_ERROR = Duration.ofSeconds(2);
 
@@ -163,7 +160,7 @@ final class Audit {
     lacking.forEach((tracked, cause) -> {
       if (looksComplete
           && tracked.acceptedAt >= node.history.joinedAt
-          && needsWarning(node, tracked, cause)) {
+          && needsWarning(tracked, cause)) {
         transcript.violated(
             Promise.STATUS_IS_TRUE,
             "%s shows no loss, but lacks %s; %s",
@@ -181,67 +178,14 @@ final class Audit {
     }
   }
 
-  private boolean needsWarning(Node node, Tracked tracked, Cause cause) {
+  private boolean needsWarning(Tracked tracked, Cause cause) {
     return cause != Cause.DEAD_LETTER
         && cause != Cause.AWAITS_A_LOST_ORIGIN
         && cause != Cause.RIGHT_TO_PUBLISH_WITHDRAWN
         && !isDestroyedAtItsOrigin(tracked)
-        && !isBackdatedAmongStrangers(tracked)
-        && !(isBeyondMemory(node, tracked, cause) && isPresumedAmongStrangers(node, tracked));
-  }
-
-  /**
-   * In a large open network, a node assumes that it has what spread while it was up to date. It was
-   * up to date with a neighbour that lacked the transaction too, and linked to each holder later.
-   */
-  private boolean isPresumedAmongStrangers(Node node, Tracked tracked) {
-    List<Holdings.Copy> copies = world.holdings.copies(tracked);
-    long spreadAt = copies.getFirst().storedAt;
-    return !world.scenario.isPrivate()
-        && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
-        && copies.stream()
-            .noneMatch(
-                it -> world.network.areLinked(node, it.node, world.simulation.since(spreadAt)))
-        && world.everyNode.stream()
-            .filter(other -> firstStoredAt(other, tracked) > spreadAt + SPREAD_TIME.toNanos())
-            .anyMatch(
-                other -> world.contacts.met(node, other, spreadAt, firstStoredAt(other, tracked)));
-  }
-
-  /** A log does not even name a pruned transaction that its reader could no longer recognise. */
-  private boolean isBeyondMemory(Node node, Tracked tracked, Cause cause) {
-    return cause == Cause.OLDER_THAN_MEMORY
-        || (cause == Cause.PRUNED_BEFORE_FETCHING
-            && world.holdings.copies(tracked).stream()
-                .filter(Holdings.Copy::isPruned)
-                .allMatch(
-                    it -> world.lossCauses.isOlderThanMemory(node, tracked, firstRead(node, it))));
-  }
-
-  /** When a node first had time to read the place of a copy. */
-  private long firstRead(Node node, Holdings.Copy copy) {
-    long from = Math.max(copy.storedAt, node.history.restoredAt);
-    return world
-        .contacts
-        .firstExchange(node, copy.node, from, Holdings.NEVER)
-        .orElse(world.simulation.nanos());
-  }
-
-  private long firstStoredAt(Node node, Tracked tracked) {
-    return world.holdings.copies(node, tracked).stream()
-        .mapToLong(it -> it.storedAt)
-        .reduce(Holdings.NEVER, Math::min);
-  }
-
-  /**
-   * A node in a large open network assumes that it has what spread while it was up to date. A clock
-   * that has jumped ahead can date a transaction into that time.
-   */
-  private boolean isBackdatedAmongStrangers(Tracked tracked) {
-    return !world.scenario.isPrivate()
-        && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
-        && world.holdings.copies(tracked).stream()
-            .anyMatch(it -> it.node.clock.wasAdvancedSince(it.storedAt));
+        && !(world.transcript.tolerates(Leniency.SILENT_GAPS_AMONG_STRANGERS)
+            && !world.scenario.isPrivate()
+            && world.scenario.has(Mode.ABOVE_MESH_LIMIT));
   }
 
   private void checkComplete(Application application, Map<Tracked, Cause> lacking) {
@@ -276,7 +220,7 @@ final class Audit {
             Optional.ofNullable(node.history.latest.get(tracked.id()))
                 .flatMap(application::causeOfSkipping));
     if (cause.isEmpty()
-        || (needsWarning(node, tracked, cause.get()) && !application.hasOrWasWarned(tracked))) {
+        || (needsWarning(tracked, cause.get()) && !application.hasOrWasWarned(tracked))) {
       transcript.violated(
           Promise.REACHES_EVERYONE,
           "%s never gets %s, and has no %s; %s",

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The long troubles of a life with leaves, which run alongside its ordinary {@link Faults}: a disk
  * stays low, a hub returns to an old backup, and a hub is lost for good. Few lives have leaves, so
- * each of them draws most of these.
+ * each of them draws most of these. A mild life has only the low disks.
  */
 final class BadDays {
   private final Lifetime lifetime;
@@ -41,6 +41,9 @@ final class BadDays {
     }
     if (isHubLowFirst == isFirstRound && usually()) {
       new Plan().pause(0, 20).at(this::servesALeaf, this::keepDiskLow);
+    }
+    if (world.scenario.has(Mode.MILD)) {
+      return;
     }
     Plan plan = new Plan();
     if (isFirstRound) {

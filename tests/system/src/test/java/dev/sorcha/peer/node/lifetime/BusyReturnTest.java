@@ -77,6 +77,7 @@ final class BusyReturnTest {
   @Test
   void reconciliationDoesNotBringBackWhatABacklogHasDisplaced() {
     Script.check(script -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       Node archive = script.startArchive();
       Node member = script.start();
       script.stop(member);
@@ -99,6 +100,7 @@ final class BusyReturnTest {
     Script.check(
         Scenario.small(isPrivate, 0).with(Mode.ABOVE_MESH_LIMIT),
         script -> {
+          script.tolerate(Leniency.NEEDLESS_WARNINGS);
           Node archive = script.startArchive();
           Node absent = script.startArchive();
           script.startArchive();

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * For each rule of catching up (docs/adr/0057), a life that depends on it, a bug that breaks it,
+ * For each rule of catching up (design/adr/0057), a life that depends on it, a bug that breaks it,
  * and the promise that must then be found broken. Backlogs are longer than a round compares.
  */
 enum CatchUpRule {

@@ -12,25 +12,19 @@ enum Cause {
   DESTROYED_BEFORE_FETCHING,
   /** Only nodes without a link to the reader's node have it. */
   NO_LINK_TO_A_HOLDER,
-  /** When the node could first fetch it, it was older than the IDs that the node remembered. */
-  OLDER_THAN_MEMORY,
-  /** A wrong clock, or the loss of its date at the neighbour, made it look too old. */
-  MISDATED,
+  /**
+   * A neighbour had it. But the node has stored half its memory of IDs since, a clock was wrong, or
+   * that copy was restored or repaired.
+   */
+  PASSED_OVER,
   /** It predates a hub, and only the leaf that published it has it, after a member passed it. */
   PASSED_BEFORE_A_NEW_HUB,
   /** It is not lost, but waits at a leaf's hub; see {@link MessageExcuse#AWAITS_A_LOST_ORIGIN}. */
   AWAITS_A_LOST_ORIGIN,
-  /** A neighbour had pruned it, and got it back with an old backup, behind the node's cursor. */
-  RESTORED_BEHIND_THE_CURSOR,
-  /** In a large open network, an archive node read a log while the record awaited its repair. */
-  REPAIRED_BEHIND_THE_CURSOR,
   /** Only the leaf that published it still has it, and has not got the right to do so back. */
   RIGHT_TO_PUBLISH_WITHDRAWN,
   /** Only the leaf that published it has ever had it, and its hubs refused it five times. */
   DEAD_LETTER,
   REPEATED_AFTER_DESTRUCTION,
-  /** An application, an import or an outbox offered it after the node had forgotten it. */
-  REPEATED_ON_REQUEST,
-  REPEATED_BY_A_WRONG_CLOCK,
-  REPEATED_BY_A_LATE_RELAY
+  REPEATED_AFTER_FORGETTING
 }

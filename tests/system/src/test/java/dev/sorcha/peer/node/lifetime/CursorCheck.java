@@ -27,9 +27,6 @@ final class CursorCheck {
 
   private final Map<Node, Losses> losses = new HashMap<>();
 
-  /** For a reader and a log, the end of the first page that it has read without a cursor. */
-  private final Map<List<Node>, Long> begunAt = new HashMap<>();
-
   CursorCheck(World world) {
     this.world = world;
   }
@@ -47,17 +44,6 @@ final class CursorCheck {
     return losses.getOrDefault(node, Losses.NONE);
   }
 
-  /**
-   * The one exception that docs/concepts/guarantees.md makes between members: a record that was
-   * stored while the clock had lost time looks older after the correction, and so older than the
-   * reader.
-   */
-  private boolean seemsOlderThanReader(NodeHistory.Entry entry, Node keeper, Node reader) {
-    return entry.sequence <= begunAt.getOrDefault(List.of(reader, keeper), 0L)
-        && entry.tracked.acceptedAt - keeper.clock.correctionSince(entry.storedAt).toNanos()
-            < reader.history.joinedAt;
-  }
-
   void onSent(Node from, Node to, Frame frame) {
     if (from.isLeaf || to.isLeaf) {
       // A leaf's cursors are positions of the topic index.
@@ -65,9 +51,6 @@ final class CursorCheck {
     }
     if (frame instanceof Frame.History.Page page) {
       runs.put(from.running(), page.details().run());
-      if (page.details().firstContact().isPresent()) {
-        begunAt.put(List.of(to, from), page.next());
-      }
     } else if (frame instanceof Frame.History.Ack(var cursor)
         && Objects.equals(runs.get(to.running()), cursor.run())) {
       check(from, to, cursor.position());
@@ -77,11 +60,11 @@ final class CursorCheck {
   /** Checks that one node has dealt with everything up to a position in the log of another. */
   void check(Node from, Node to, long position) {
     to.history.bySequence.headMap(position, true).values().stream()
-        .filter(it -> !it.isUndone && it.tracked.acceptedAt > from.history.joinedAt)
+        .filter(it ->
+            !it.isUndone && !it.tracked.isForged && it.tracked.acceptedAt > from.history.joinedAt)
         .filter(it ->
             !from.history.latest.containsKey(it.tracked.id())
                 && !to.history.destroyedAt.containsKey(it.tracked.id()))
-        .filter(it -> !seemsOlderThanReader(it, to, from))
         .filter(it -> !isGivenUp(from, it.tracked))
         .findFirst()
         .ifPresent(it ->
@@ -105,15 +88,11 @@ final class CursorCheck {
   /** A recorded loss covers only a transaction that some log could really not supply. */
   private boolean isGivenUp(Node node, Tracked tracked) {
     return tracked.acceptedAt <= lossesOf(node).changedAt()
-        && (world.holdings.copies(tracked).stream()
-                .anyMatch(
-                    it -> !it.isHeld() || isUnlisted(it) || world.lossCauses.isMisdated(node, it))
+        && (world.holdings.copies(tracked).stream().anyMatch(it -> !it.isHeld() || isUnlisted(it))
             || world.everyNode.stream()
+                .filter(it -> !it.isLeaf && !it.history.hasStanding(tracked))
                 .anyMatch(it ->
-                    !it.isLeaf
-                        && !it.history.hasStanding(tracked)
-                        && (it.history.joinedAt > tracked.acceptedAt
-                            || world.lossCauses.isOlderThanMemory(
-                                it, tracked, world.simulation.nanos()))));
+                    it.history.joinedAt > tracked.acceptedAt
+                        || world.lossCauses.maySeemTooOld(it, tracked, world.simulation.nanos())));
   }
 }

@@ -150,7 +150,7 @@ final class Damage {
       node.history.markDamagedAt = world.simulation.nanos();
     }
     world.tables.check.onDatabaseDamaged(node, file.endsWith(Tables.FILE));
-    node.history.onDatabaseDamaged(world.simulation.nanos());
+    node.history.onDatabaseDamaged();
   }
 
   private void apply(Node node, Path file, Kind kind) {

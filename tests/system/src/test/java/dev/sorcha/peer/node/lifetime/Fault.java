@@ -40,31 +40,31 @@ enum Fault {
    */
   OVERRUN;
 
-  /** Whether this fault can give a node a reason to report a gap, whatever its peers keep. */
-  boolean destroysEvidence() {
+  /** Whether a {@link Mode#MILD} life can have it. */
+  boolean isMild() {
     return switch (this) {
-      case SEGMENT_CORRUPTED,
-          SEGMENT_LOST,
-          UNREADABLE_BLOCK,
-          LARGE_FILE_DAMAGED,
-          DATABASE_DAMAGED,
-          RESTORE,
-          ROLLBACK,
-          LOW_DISK,
-          WRONG_CLOCK ->
-          true;
       case RESTART,
           KILL,
           POWER_CUT,
           POWER_CUT_IN_FSYNC,
           PARTITION,
           LONG_ABSENCE,
-          IO_ERROR,
+          LOW_DISK,
           HUB_CHANGE,
-          IMPORT,
-          RESUBMISSION,
           LATE_JOINER,
           OVERRUN ->
+          true;
+      case IO_ERROR,
+          SEGMENT_CORRUPTED,
+          SEGMENT_LOST,
+          UNREADABLE_BLOCK,
+          LARGE_FILE_DAMAGED,
+          DATABASE_DAMAGED,
+          RESTORE,
+          ROLLBACK,
+          IMPORT,
+          RESUBMISSION,
+          WRONG_CLOCK ->
           false;
     };
   }

@@ -191,8 +191,8 @@ final class Faults {
     Node node = run.node;
     end(run, anyEnd());
     node.missesUntil = Long.MAX_VALUE;
-    int count =
-        world.ledger.all.size() + (int) (world.scenario.ids() * world.random.nextDouble(0.3, 1.5));
+    double missed = world.scenario.isPaced() ? 0 : world.random.nextDouble(0.3, 1.5);
+    int count = world.ledger.all.size() + (int) (world.scenario.ids() * missed);
     // Nobody waits for the default ages, so the count alone makes such an absence long.
     Duration retention =
         world.scenario.has(Mode.DEFAULT_AGES) ? Duration.ZERO : world.scenario.cacheTtl();
@@ -234,6 +234,20 @@ final class Faults {
   private void impair(Node node, BiConsumer<Node, Boolean> setting) {
     setting.accept(node, true);
     after(seconds(10), () -> setting.accept(node, false));
+  }
+
+  /** Stops the validator of a node for a while. Sometimes the node loses power meanwhile. */
+  void stopValidator(NodeRun run) {
+    setValidatorDown(run.node, true);
+    after(seconds(30), () -> setValidatorDown(run.node, false));
+    if (world.random.nextInt(4) == 0) {
+      cutPower(run);
+    }
+  }
+
+  private void setValidatorDown(Node node, boolean isOn) {
+    noteTrouble(node, "a stopped validator", isOn);
+    node.isValidatorDown = isOn;
   }
 
   void setLowDisk(Node node, boolean isOn) {
@@ -406,7 +420,7 @@ final class Faults {
 
   private void join() {
     // With real certificates, MemberChanges admits the new nodes.
-    if (world.nodes.size() < Scenario.MAX_NODES && !world.scenario.has(Mode.MEMBERSHIP_CHANGES)) {
+    if (world.hasRoomForANewcomer() && !world.scenario.has(Mode.MEMBERSHIP_CHANGES)) {
       Node node = world.addDrawn();
       start(node);
       joined.accept(node);

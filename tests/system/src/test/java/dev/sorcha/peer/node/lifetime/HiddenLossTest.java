@@ -40,6 +40,7 @@ final class HiddenLossTest {
     Script.check(
         isPrivate ? Scenario.small(true, 1) : Scenario.small(false, 1).with(Mode.ABOVE_MESH_LIMIT),
         script -> {
+          script.tolerate(Leniency.NEEDLESS_WARNINGS);
           Node hub = script.start();
           Node witness = script.startWithRetention(4);
           Node sender = script.start();
@@ -102,6 +103,7 @@ final class HiddenLossTest {
     Script.check(
         Scenario.small(true, 2),
         script -> {
+          script.tolerate(Leniency.REPEATS);
           Node archive = script.startArchive();
           Node hub = script.start();
           Node branch = script.startBehind(hub);

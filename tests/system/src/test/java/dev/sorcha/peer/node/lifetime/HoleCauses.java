@@ -94,7 +94,7 @@ final class HoleCauses {
         if (!isNamed
             && !isImplied
             && lossHere(earlier).isEmpty()
-            && !isHiddenByDamage(earlier, next)) {
+            && !isHiddenByALoss(earlier, next)) {
           violated(Promise.ORDER_IS_KEPT, earlier, "is passed over in silence by " + next);
         }
       } else if (!mayBeAbandoned(earlier, next)) {
@@ -103,11 +103,11 @@ final class HoleCauses {
     }
   }
 
-  /** The envelope that gave an earlier one up may be destroyed before its place can be read. */
-  private boolean isHiddenByDamage(SignedEnvelope earlier, SignedEnvelope next) {
+  /** The envelope that gave an earlier one up may be lost before its place can be read. */
+  private boolean isHiddenByALoss(SignedEnvelope earlier, SignedEnvelope next) {
     return world.messaging.before(next).stream()
         .filter(it -> it != earlier && it.follows(earlier) && index.slotOf(it).isEmpty())
-        .anyMatch(it -> world.holdings.wasDestroyed(node, it.tracked));
+        .anyMatch(it -> lossHere(it).isPresent());
   }
 
   private void giveUp(SignedEnvelope lacking, SignedEnvelope next, Placement placement) {
@@ -115,15 +115,20 @@ final class HoleCauses {
       return;
     }
     long overtakenAt = world.holdings.copies(node, next.tracked).getFirst().storedAt;
-    causeOfHole(lacking, overtakenAt, placement.beganEarlier())
-        .ifPresentOrElse(
-            cause -> givenUp.put(lacking, cause),
-            () ->
-                violated(
-                    Promise.HOLES_HAVE_A_CAUSE,
-                    lacking,
-                    "is given up for %s, stored at %.1f s, with %s"
-                        .formatted(next, overtakenAt / 1e9, placement)));
+    Optional<MessageExcuse> cause = causeOfHole(lacking, overtakenAt, placement.beganEarlier());
+    givenUp.put(lacking, cause.orElse(MessageExcuse.UNEXPLAINED));
+    if (cause.isEmpty()) {
+      world.transcript.violatedUnless(
+          Leniency.LATE_MESSAGES,
+          Promise.HOLES_HAVE_A_CAUSE,
+          "at %s, %s is given up for %s, stored at %.1f s, with %s; its copies are %s",
+          node,
+          lacking,
+          next,
+          overtakenAt / 1e9,
+          placement,
+          world.holdings.copies(lacking.tracked));
+    }
   }
 
   /**
@@ -283,7 +288,7 @@ final class HoleCauses {
 
   private boolean heldSince(Node holder, SignedEnvelope envelope, long since) {
     return world.holdings.copies(holder, envelope.tracked).stream()
-        .filter(it -> !world.lossCauses.isRestoredBehindTheCursor(node, it))
+        .filter(it -> !world.lossCauses.isRestoredOrRepaired(it))
         .filter(it -> !(node.isLeaf && world.lossCauses.hasReturned(it)))
         .anyMatch(it -> it.isHeld() && it.storedAt <= since);
   }
@@ -309,23 +314,7 @@ final class HoleCauses {
         && envelope.signedAt < node.beginOf(envelope.tracked) - retention) {
       return true;
     }
-    if (predatesAGrantByAFastClock(envelope)) {
-      return true;
-    }
-    List<Holdings.Copy> copies = world.holdings.copies(envelope.tracked);
-    return !copies.isEmpty()
-        && (world.lossCauses.isOlderThanMemory(node, envelope.tracked, world.simulation.nanos())
-            || copies.stream()
-                .anyMatch(it -> it.isHeld() && world.lossCauses.isMisdated(node, it)));
-  }
-
-  /** The history of an added topic is counted back from the date that its grant bears. */
-  private boolean predatesAGrantByAFastClock(SignedEnvelope envelope) {
-    long grantedAt = node.beginOf(envelope.tracked);
-    return node.isLeaf
-        && envelope.signedAt < grantedAt
-        && world.everyNode.stream()
-            .anyMatch(it -> !it.isLeaf && it.clock.errorAt(grantedAt).isPositive());
+    return world.lossCauses.maySeemTooOld(node, envelope.tracked, world.simulation.nanos());
   }
 
   /** The node delivers an envelope as late. Returns why it may. */
@@ -348,7 +337,7 @@ final class HoleCauses {
         .anyMatch(other ->
             isFork(envelope, other)
                 || (isFork(other, envelope)
-                    && envelope.origin().clock.changeSince(other.signedAt).isPositive()));
+                    && envelope.origin().clock.hasChangedSince(other.signedAt)));
   }
 
   private boolean isFork(SignedEnvelope older, SignedEnvelope newer) {

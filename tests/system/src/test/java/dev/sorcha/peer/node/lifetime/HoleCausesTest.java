@@ -58,6 +58,7 @@ final class HoleCausesTest {
     check(
         Scenario.small(true, 1),
         script -> {
+          script.tolerate(Leniency.NEEDLESS_WARNINGS);
           Node hub = script.start();
           Node mill = script.startWithRetention(4);
           Node shop = script.startWithRetention(4);

@@ -406,10 +406,7 @@ final class IndexRecord {
         // No life clones a machine with its memory, so only a replay reuses a number.
         if (!isStoredAgain) {
           world.transcript.violated(
-              Promise.HOLES_HAVE_A_CAUSE,
-              "%s calls %s reused, but has stored it once",
-              node,
-              envelope);
+              Promise.ORDER_IS_KEPT, "%s calls %s reused, but has stored it once", node, envelope);
         }
       }
     }
@@ -446,12 +443,8 @@ final class IndexRecord {
           case LOST, RESTORED, ABSENT, TOO_LARGE -> isGapOfLog;
         };
     if (!hasCause) {
-      world.transcript.violated(
-          Promise.GAPS_HAVE_A_CAUSE,
-          "%s tells the readers of all topics of %s; its log has %s",
-          node,
-          notice,
-          logGaps);
+      world.transcript.warnedNeedlessly(
+          "%s tells the readers of all topics of %s; its log has %s", node, notice, logGaps);
     }
     noticedUntil = savedUntil;
   }

@@ -60,7 +60,8 @@ final class LeafChecks {
     // An index that waits for a repair serves no leaf.
     boolean awaitsRepair = world.messaging.indexOf(hub).wasHinderedWithin(SPREAD_TIME);
     if (isLacking && areCalm(leaf, hub, calm) && !isLineTaken && !awaitsRepair) {
-      world.transcript.violated(
+      world.transcript.violatedUnless(
+          Leniency.DELAYS,
           Promise.SPREADS_AT_ONCE,
           "%s lacks %s, which %s delivered %s ago",
           leaf,

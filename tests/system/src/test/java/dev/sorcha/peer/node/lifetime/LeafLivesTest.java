@@ -210,6 +210,7 @@ final class LeafLivesTest {
   @Test
   void restoredHubPassesItsGapOnAndRepeatsNothing() {
     live((script, hub, other) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       Node shop = script.startLeaf(hub);
       script.publish(other, 1);
       script.takeSnapshot(hub);

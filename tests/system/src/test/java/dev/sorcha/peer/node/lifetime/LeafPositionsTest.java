@@ -151,6 +151,7 @@ final class LeafPositionsTest {
   @Test
   void grantThatIsDatedTooLateBringsNoEarlierMessages() {
     live((script, hub, shop) -> {
+      script.tolerate(Leniency.PASSING_OVER);
       script.publish(hub, "orders", 0);
       script.bootWithClock(hub, DAY);
       script.pass(Script.EXCHANGE);
@@ -172,6 +173,7 @@ final class LeafPositionsTest {
             CHAIN,
             Messaging.Bug.NONE,
             script -> {
+              script.tolerate(Leniency.NEEDLESS_WARNINGS);
               Node first = script.start();
               script.start();
               script.submit(first, 2 * BEYOND_RETENTION);
@@ -409,6 +411,7 @@ final class LeafPositionsTest {
         CHAIN.withAges(Duration.ofDays(7)),
         1,
         (script, hub, shop) -> {
+          script.tolerate(Leniency.NEEDLESS_WARNINGS);
           script.publish(hub, 1);
           script.submit(hub, BEYOND_RETENTION);
           script.pass(Script.EVICTION);
@@ -429,6 +432,7 @@ final class LeafPositionsTest {
   @Test
   void rebuildIsAGapForALeafThatWasRolledBack() {
     live((script, hub, shop) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       script.takeSnapshot(shop);
       script.publish(hub, 1);
       prune(script, hub);
@@ -444,6 +448,7 @@ final class LeafPositionsTest {
   @Test
   void restoreIsAGapEvenIfTheHubAlsoRebuildsItsIndex() {
     live((script, hub, shop) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       script.publish(hub, 1);
       prune(script, hub);
       script.stop(shop);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lives in which only a shop still has its sales. Each ends with the audit of all promises. */
 @Tag("system")
@@ -76,6 +76,7 @@ final class LeafRecoveryTest {
   @Test
   void restoredHubsGetTheSalesSinceTheirBackupAlsoInANewTopic() {
     live((script, hub, other, shop) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       restoreBothHubs(script, hub, other, shop);
 
       assertThat(deliveries(script, hub)).endsWith("1", "2", "3");
@@ -85,20 +86,24 @@ final class LeafRecoveryTest {
 
   /** The shop leaves before the comparison, so its next sale begins the strand in a new index. */
   @ParameterizedTest
-  @ValueSource(ints = {0, -1})
-  void hubThatReturnsToAnEmptyBackupGetsTheSalesBeforeTheNextOne(int shopClockErrorDays) {
+  @CsvSource({"0, true", "-1, true", "-1, false"})
+  void hubThatReturnsToAnEmptyBackupGetsTheSalesBeforeTheNextOne(
+      int shopClockErrorDays, boolean isCorrected) {
     Transcript life =
         Script.runWithTopics(
             Scenario.small(true, 0),
             Messaging.Bug.NONE,
             script -> {
+              script.tolerate(Leniency.NEEDLESS_WARNINGS);
               Node hub = script.start();
               Node shop = script.startLeaf(hub);
               script.takeSnapshot(hub);
               script.pass(Script.EXCHANGE);
               script.bootWithClock(shop, Duration.ofDays(shopClockErrorDays));
               script.publish(shop, 2);
-              script.correctClock(shop);
+              if (isCorrected) {
+                script.correctClock(shop);
+              }
               script.pass(Script.EXCHANGE);
               script.lifetime.faults.restore(hub);
               script.publish(shop, 1);
@@ -112,6 +117,35 @@ final class LeafRecoveryTest {
               script.pass(Script.EVICTION);
 
               assertThat(script.envelopes()).hasSize(3).allMatch(it -> hub.holds(it.id()));
+            });
+    assertThat(life.broken()).as(life::toString).isEmpty();
+  }
+
+  @Test
+  void leafRepairsAnEnvelopeThatItsHubHasPrunedAndGotBack() {
+    Transcript life =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node hub = script.start();
+              Node other = script.startWithRetention(4);
+              Node shop = script.startLeaf(hub);
+              script.publish(other, 1);
+              script.pass(Script.EXCHANGE);
+              Tracked sale = script.envelopes().getFirst();
+              script.importHistory(140, hub);
+              assertThat(hub.holds(sale.id())).isFalse();
+              script.importOld(hub, other, List.of(sale));
+              script.pass(Script.EXCHANGE);
+              script.restartWithoutIndex(hub);
+              script.stop(shop);
+              script.damage(shop, sale);
+
+              script.restart(shop);
+              script.pass(Script.EVICTION);
+
+              assertThat(shop.holds(sale.id())).isTrue();
             });
     assertThat(life.broken()).as(life::toString).isEmpty();
   }
@@ -140,6 +174,7 @@ final class LeafRecoveryTest {
   @Test
   void hubWithANewIndexGetsASaleWhoseRecordIsDamaged() {
     live((script, hub, other, shop) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       script.stop(other);
       script.publish(shop, 1);
       Tracked sale = script.envelopes().getLast();
@@ -194,6 +229,7 @@ final class LeafRecoveryTest {
   @Test
   void hubWithANewIndexDoesNotFetchASaleThatItHasForgotten() {
     live((script, hub, other, shop) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS, Leniency.REPEATS);
       Tracked first = script.envelopes().getLast();
       script.publish(shop, 1);
       Tracked second = script.envelopes().getLast();

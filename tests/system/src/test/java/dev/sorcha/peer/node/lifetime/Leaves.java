@@ -160,7 +160,7 @@ final class Leaves {
             .anyMatch(it -> RightsHistory.permits(it, tracked));
   }
 
-  private static Stream<TxId> idsIn(Frame frame) {
+  static Stream<TxId> idsIn(Frame frame) {
     return switch (frame) {
       case Frame.History.Page page ->
           Stream.concat(

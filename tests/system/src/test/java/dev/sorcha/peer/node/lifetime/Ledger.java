@@ -1,5 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
+import dev.sorcha.peer.api.service.publishing.CopyWait;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -57,7 +58,6 @@ final class Ledger {
   private final List<Node> nodes;
   private final Network network;
   private final Holdings holdings;
-  private final RepeatCauses repeats;
 
   Ledger(
       Simulation simulation,
@@ -73,7 +73,6 @@ final class Ledger {
     this.nodes = nodes;
     this.network = network;
     this.holdings = holdings;
-    this.repeats = new RepeatCauses(scenario, holdings, nodes);
   }
 
   Tracked track(Transaction transaction) {
@@ -91,7 +90,6 @@ final class Ledger {
     tracked.submissions++;
     tracked.releasedAt.remove(node);
     tracked.isRefused = false;
-    tracked.lastPendingAt = all.size();
     node.history.givenAt.put(tracked.id(), simulation.nanos());
   }
 
@@ -122,7 +120,7 @@ final class Ledger {
     }
     if (tracked.acceptedAt < 0) {
       tracked.acceptedAt = simulation.nanos();
-      if (tracked.submissions == 1) {
+      if (tracked.submissions == 1 && !tracked.isForged) {
         nodes.forEach(peer -> expectSoon(node, peer, tracked));
       }
     }
@@ -154,7 +152,8 @@ final class Ledger {
                 && (!origin.isLeaf || origin.rights.mayPublishSince(calmSince, tracked))
                 && slowedUntil.getOrDefault(origin.firstId(), -1L) < tracked.acceptedAt
                 && !isBehindRefusedMessages(origin, tracked, calmSince)) {
-              transcript.violated(
+              transcript.violatedUnless(
+                  Leniency.DELAYS,
                   Promise.SPREADS_AT_ONCE,
                   "%s lacks %s, which %s accepted %s ago",
                   peer,
@@ -234,8 +233,17 @@ final class Ledger {
   }
 
   /** A submitter that has waited for copies gets its answer. */
-  void copiesReported(Node node, Tracked tracked, Report.Copies copies) {
-    if ((copies.reached() && copies.peers().isEmpty())
+  void copiesReported(Node node, Tracked tracked, CopyWait wait, Report.Copies copies) {
+    // A member that has changed its key has one disk all the same.
+    long machines =
+        holdings.copies(tracked).stream()
+            .map(it -> it.node)
+            .filter(it -> it != node && copies.peers().stream().anyMatch(it.keys::contains))
+            .distinct()
+            .count();
+    transcript.reachedIf(
+        wait.strict() && !copies.reached() && machines > 0, Situation.TOO_FEW_COPIES);
+    if ((copies.reached() && machines < (wait.strict() ? wait.copies() - 1 : 1))
         || nodes.stream().anyMatch(it -> it.isLeaf && copies.peers().contains(it.id))
         || !tracked.acknowledgementsTo(node).keySet().containsAll(copies.peers())) {
       transcript.violated(
@@ -261,13 +269,7 @@ final class Ledger {
     if (input instanceof Input.LeafFloods flood) {
       slowedUntil.put(flood.leaf(), simulation.nanos() + Input.LeafFloods.LIFETIME.toNanos());
     }
-    if (input instanceof Input.Started started
-        && (node.history.rollbacks > 0 || node.history.wasKilled)) {
-      // After a crash, or with an old or rebuilt database, entries that had left the outbox return.
-      for (var row : started.stored().outbox()) {
-        tracked(row.id()).lastPendingAt = all.size();
-        tracked(row.id()).returnedToOutboxAt = simulation.nanos();
-      }
+    if (input instanceof Input.Started) {
       node.history.wasKilled = false;
     }
     for (Effect effect : effects) {
@@ -275,15 +277,6 @@ final class Ledger {
         check.ids().stream()
             .filter(node::holds)
             .forEach(id -> node.history.savedAt.put(id, simulation.nanos()));
-      } else if (effect instanceof Effect.Save(Change.Keep keep)) {
-        if (keep.firstSeen().isEmpty()) {
-          node.history.undated.add(keep.transaction().id());
-        } else {
-          node.history.undated.remove(keep.transaction().id());
-        }
-        repeats.onReceived(node, tracked(keep.transaction().id()), keep.from(), simulation.nanos());
-      } else if (effect instanceof Effect.Save(Change.Large.Keep keep)) {
-        repeats.onReceived(node, tracked(keep.id()), keep.from(), simulation.nanos());
       } else if (effect instanceof Effect.Save(Change.Release release)) {
         released(node, tracked(release.id()));
       } else if (effect instanceof Effect.Publish(NodeEvent.Offended offence)) {
@@ -299,12 +292,6 @@ final class Ledger {
       // The store reopens its files after a pause that grows with the time for which they failed.
       node.disturbedAt = simulation.nanos();
     }
-    if (answer instanceof Input.SpillAnswered spill) {
-      spill.rows().forEach(row -> tracked(row.id()).lastPendingAt = all.size());
-      if (node.history.rollbacks > 0) {
-        spill.rows().forEach(row -> tracked(row.id()).returnedToOutboxAt = simulation.nanos());
-      }
-    }
     if (answer instanceof Input.Kept kept) {
       node.history.savedAt.put(kept.id(), simulation.nanos());
     }
@@ -318,8 +305,6 @@ final class Ledger {
   }
 
   private void released(Node node, Tracked tracked) {
-    tracked.lastPendingAt = all.size();
-    tracked.leftOutboxAt = simulation.nanos();
     tracked.pending.remove(node);
     tracked.releasedAt.add(node);
     transcript.reachedIf(
@@ -367,26 +352,43 @@ final class Ledger {
       transcript.reachedIf(
           tracked.transaction.size() > Frame.MAX_WHOLE, Situation.LARGE_BODY_FROM_A_PEER);
     }
-    history.add(delivery.sequence(), tracked, all.size(), simulation.nanos());
+    history.add(delivery.sequence(), tracked, simulation.nanos());
+    transcript.count(new Rates(1, 0, 0));
   }
 
   private void repeated(Node node, NodeHistory.Entry earlier, Delivery delivery) {
-    Optional<Node> sender =
-        nodes.stream().filter(it -> delivery.from().equals(Optional.of(it.id))).findFirst();
-    repeats
-        .of(node, earlier, sender, simulation.nanos())
-        .ifPresentOrElse(
-            cause -> node.history.repeats.put(earlier.tracked, cause),
-            () ->
-                transcript.violated(
-                    Promise.OLD_IS_NEVER_NEW,
-                    "%s delivers %s as %d and again as %d, from %s; its copies are %s",
-                    node,
-                    earlier.tracked,
-                    earlier.sequence,
-                    delivery.sequence(),
-                    sender.stream().toList(),
-                    holdings.copies(earlier.tracked)));
+    Tracked tracked = earlier.tracked;
+    if (earlier.isUndone
+        || node.history.destroyedAt.getOrDefault(tracked.id(), -1L) >= earlier.storedAt) {
+      node.history.repeats.put(tracked, Cause.REPEATED_AFTER_DESTRUCTION);
+    } else if (transcript.tolerates(Leniency.REPEATS)
+        && holdings.copies(node, tracked).stream()
+            .anyMatch(it -> it.position == earlier.sequence && it.forgottenAt != Holdings.NEVER)) {
+      node.history.repeats.put(tracked, Cause.REPEATED_AFTER_FORGETTING);
+      transcript.count(new Rates(0, 0, 1));
+    } else {
+      transcript.violated(
+          Promise.OLD_IS_NEVER_NEW,
+          "%s delivers %s as %d and again as %d, from %s; its copies are %s",
+          node,
+          tracked,
+          earlier.sequence,
+          delivery.sequence(),
+          nodes.stream().filter(it -> delivery.from().equals(Optional.of(it.id))).toList(),
+          holdings.copies(tracked));
+    }
+  }
+
+  /** How many transactions have followed the oldest one that a node has yet to get. */
+  int greatestLag() {
+    return all.subList(Math.max(0, all.size() - scenario.ids()), all.size()).stream()
+        .filter(tracked ->
+            holdings.copies(tracked).stream().anyMatch(Holdings.Copy::isHeld)
+                && nodes.stream()
+                    .anyMatch(it -> it.isOwed(tracked) && !it.history.hasStanding(tracked)))
+        .findFirst()
+        .map(it -> all.size() - it.number)
+        .orElse(0);
   }
 
   /**

@@ -104,7 +104,9 @@ public final class LifeSearch {
         var _ = timeout.cancel(false);
         if (line == null || !line.startsWith("{")) {
           worker.destroyForcibly();
-          add(new LifeWorker.Result(seed, List.of("JVM_ENDS_OR_HANGS"), List.of(), Map.of(), 0));
+          add(
+              new LifeWorker.Result(
+                  seed, List.of("JVM_ENDS_OR_HANGS"), List.of(), Map.of(), Rates.NONE, 0));
           return;
         }
         add(JsonMapper.shared().readValue(line, LifeWorker.Result.class));
@@ -121,9 +123,12 @@ public final class LifeSearch {
     if (!life.broken().isEmpty()) {
       failed++;
       out.printf(
-          "FAILED   seed %1$d breaks %2$s%n         history: %3$s%n"
+          "FAILED   %4$s seed %1$d breaks %2$s%n         history: %3$s%n"
               + "         repeat: ./verify --long --only LifetimeTest --seed %1$d%n",
-          life.seed(), life.broken(), LifeWorker.historyOf(histories, life.seed()));
+          life.seed(),
+          life.broken(),
+          LifeWorker.historyOf(histories, life.seed()),
+          Scenario.isMild(life.seed()) ? "mild" : "harsh");
     }
     if (lives.size() % REPORT_INTERVAL == 0) {
       out.printf("%d lives so far, %d failed%n", lives.size(), failed);
@@ -140,6 +145,15 @@ public final class LifeSearch {
     shares.lines().forEach(out::println);
     failuresByRule.forEach(
         (rule, seeds) -> out.printf("%7d lives broke %s: %s%n", seeds.size(), rule, seeds));
+    out.printf(
+        "%d lives had validators%n",
+        lives.stream().filter(it -> Scenario.hasValidators(it.seed())).count());
+    List<LifeWorker.Result> harsh =
+        lives.stream().filter(it -> !Scenario.isMild(it.seed())).toList();
+    out.printf(
+        "%d harsh lives had %s%n",
+        harsh.size(),
+        harsh.stream().map(LifeWorker.Result::rates).reduce(Rates.NONE, Rates::plus).describe());
     out.printf(
         Locale.ROOT,
         "%d lives, %d failed, %.1f s of CPU time for each%n",

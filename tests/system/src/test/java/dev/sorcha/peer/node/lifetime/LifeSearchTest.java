@@ -26,9 +26,11 @@ final class LifeSearchTest {
     Map<String, String> excuses = Map.of("owed messages", "100", "excused messages PRUNED", "5");
     List<Situation> reached = List.of(Situation.FULL_OUTBOX);
 
-    search.add(new LifeWorker.Result(1, List.of("A", "B"), reached, excuses, 1_000));
-    search.add(new LifeWorker.Result(2, List.of(), reached, excuses, 2_000));
-    search.add(new LifeWorker.Result(3, List.of("A"), List.of(), Map.of(), 3_000));
+    search.add(
+        new LifeWorker.Result(1, List.of("A", "B"), reached, excuses, new Rates(500, 0, 0), 1_000));
+    search.add(
+        new LifeWorker.Result(2, List.of(), reached, excuses, new Rates(2_000, 3, 1), 2_000));
+    search.add(new LifeWorker.Result(3, List.of("A"), List.of(), Map.of(), Rates.NONE, 3_000));
 
     assertThat(search.report()).isFalse();
     assertThat(printed.toString(UTF_8))
@@ -39,6 +41,8 @@ final class LifeSearchTest {
             "0 lives reached LOSS_REPORTED",
             "These seeds together reach all of that: [1]",
             "5.00% of 200 owed deliveries of messages were excused",
+            "FAILED   mild seed 3",
+            "1 harsh lives had 1.50 needless warnings and 0.50 repeats per thousand of 2000",
             "3 lives, 2 failed, 2.0 s of CPU time for each");
   }
 

@@ -33,6 +33,7 @@ public final class LifeWorker {
       List<String> broken,
       List<Situation> reached,
       Map<String, String> excuses,
+      Rates rates,
       long cpuMillis) {}
 
   private LifeWorker() {}
@@ -63,7 +64,8 @@ public final class LifeWorker {
       StringWriter trace = new StringWriter();
       defect.printStackTrace(new PrintWriter(trace));
       Files.writeString(historyOf(histories, seed), trace.toString());
-      return new Result(seed, List.of("RUN_BREAKS_OFF"), List.of(), Map.of(), cpuMillis() - began);
+      return new Result(
+          seed, List.of("RUN_BREAKS_OFF"), List.of(), Map.of(), Rates.NONE, cpuMillis() - began);
     }
     if (!life.broken().isEmpty()) {
       Files.writeString(historyOf(histories, seed), life + "\n");
@@ -75,6 +77,7 @@ public final class LifeWorker {
         life.broken().keySet().stream().map(Promise::name).toList(),
         Stream.of(Situation.values()).filter(life::hasReached).toList(),
         shares.toEntries(),
+        life.rates(),
         cpuMillis() - began);
   }
 

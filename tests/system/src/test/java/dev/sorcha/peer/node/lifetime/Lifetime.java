@@ -86,11 +86,10 @@ final class Lifetime {
       long seed, Path root, Optional<Set<Fault>> chosen, PlantedBug bug, Messaging.Bug topicBug) {
     World world =
         new World(
-            seed,
-            root,
-            random -> Scenario.draw(random, seed % 3 == 0, chosen),
-            bug,
-            Optional.of(topicBug));
+            seed, root, random -> Scenario.draw(random, seed, chosen), bug, Optional.of(topicBug));
+    if (!world.scenario.has(Mode.MILD)) {
+      world.transcript.tolerate(Leniency.values());
+    }
     world.priorities.draw(seed);
     if (Tables.areDrawnBy(seed)) {
       world.tables.turnOn(seed, Tables.Bug.NONE);
@@ -109,6 +108,8 @@ final class Lifetime {
    */
   static Transcript runWithMembers(long seed, Path root, MemberScript script) {
     World world = new World(seed, root, _ -> Scenario.small(true, 0), PlantedBug.NONE);
+    // Restores and removals make it a harsh life.
+    world.transcript.tolerate(Leniency.values());
     return run(
         world,
         lifetime -> {
@@ -156,13 +157,14 @@ final class Lifetime {
       world.nodes.forEach(this::connectApplications);
     }
     world.simulation.run(Duration.ofSeconds(2));
+    boolean isHarsh = !scenario.has(Mode.MILD);
     if (scenario.has(Mode.LEAVES)) {
       badDays = Optional.of(new BadDays(this, memberChanges));
-      if (RightsChanges.areDrawnBy(seed)) {
+      if (isHarsh && RightsChanges.areDrawnBy(seed)) {
         rightsChanges = Optional.of(new RightsChanges(world, memberChanges, seed));
       }
     }
-    if (NightlyPowerCuts.areDrawnBy(seed)) {
+    if (isHarsh && NightlyPowerCuts.areDrawnBy(seed)) {
       nights = Optional.of(new NightlyPowerCuts(world, faults, seed));
     }
     for (int round = 0; round < ROUNDS && world.transcript.broken().isEmpty(); round++) {
@@ -175,6 +177,9 @@ final class Lifetime {
       if (world.transcript.broken().isEmpty()) {
         settleAndAudit();
       }
+    }
+    if (world.transcript.broken().isEmpty()) {
+      new FreshBatch(this).check();
     }
     world.transcript.note(
         "%d transactions, %s deliveries",
@@ -223,12 +228,14 @@ final class Lifetime {
       if (tick == backupAt) {
         world.running().stream().limit(2).forEach(it -> faults.backUp(it.node));
       }
+      int room = room();
       if (world.random.nextBoolean()
           && (mix.contains(Fault.OVERRUN) || !world.ledger.isSomebodyFarBehind())) {
-        workload.submit(world.random.nextInt(1, 6 * world.scenario.ids() / TICKS_PER_ROUND + 2));
+        int count = world.random.nextInt(1, 6 * world.scenario.ids() / TICKS_PER_ROUND + 2);
+        workload.submit(Math.min(count, room));
       }
-      world.messaging.tick();
-      world.tables.tick();
+      publish(room > 0);
+      world.validators.tick(this, room > world.nodes.size());
       memberChanges.ifPresent(MemberChanges::tick);
       badDays.ifPresent(BadDays::tick);
       rightsChanges.ifPresent(RightsChanges::tick);
@@ -250,6 +257,18 @@ final class Lifetime {
     }
   }
 
+  /** How many transactions may be submitted now, beside a message and a value of each node. */
+  private int room() {
+    return world.scenario.isPaced()
+        ? world.scenario.ids() / 10 - world.ledger.greatestLag() - 2 * world.nodes.size()
+        : Integer.MAX_VALUE;
+  }
+
+  private void publish(boolean hasRoom) {
+    world.messaging.tick(hasRoom);
+    world.tables.tick(hasRoom);
+  }
+
   /** Lets the bad days run to their end, with messages but without new faults. */
   private void finish(BadDays days) {
     for (int tick = 0; !days.areOver() && world.transcript.broken().isEmpty(); tick++) {
@@ -266,8 +285,7 @@ final class Lifetime {
       }
       faults.recover();
       days.tick();
-      world.messaging.tick();
-      world.tables.tick();
+      publish(room() > 0);
       world.simulation.run(TICK);
       applications.forEach(Application::readSometimes);
     }
@@ -315,6 +333,10 @@ final class Lifetime {
     world.simulation.run(Duration.ofSeconds(8));
     // Outboxes wait for a lost hub until it is evicted.
     badDays.ifPresent(_ -> awaitOutboxes());
+    letApplicationsCatchUp();
+  }
+
+  void letApplicationsCatchUp() {
     for (int i = 0;
         i < MAX_CATCH_UP_READS + world.ledger.all.size() / 200
             && !applications.stream().allMatch(Application::isUpToDate);

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -38,7 +39,12 @@ final class LifetimeTest {
    * Together, these lives reach every {@link Situation}. If a change ends that, take further seeds
    * from the report of {@code ./verify --lives}.
    */
-  private static final int[] FIXED_SEEDS = {9, 3, 12, 8, 7, 810_000_012, 872_000_097};
+  private static final int[] FIXED_SEEDS = {
+    7_200_511, 7_200_019, 7_200_528, 7_200_018, 7_200_010, 7_200_534, 7_200_520, 7_200_516
+  };
+
+  /** Only mild lives find needless warnings and delays, so the planted bugs meet these first. */
+  private static final int[] MILD_SEEDS = {7_200_003, 7_200_001, 7_200_005, 7_200_009};
 
   @Test
   @Tag("random")
@@ -89,12 +95,13 @@ final class LifetimeTest {
     "BODIES_ARE_CALLED_GONE, GAPS_HAVE_A_CAUSE",
     "READS_ONLY_THE_LAST_SECONDS, HOLES_HAVE_A_CAUSE",
     "PAGES_INVENT_OMISSIONS, GAPS_HAVE_A_CAUSE",
-    "PRUNES_TOO_EARLY, PRUNING_HAS_A_CAUSE"
+    "PRUNES_TOO_EARLY, PRUNING_HAS_A_CAUSE",
+    "IGNORES_THE_VALIDATOR, ONLY_FORGERIES_STAY_OUT"
   })
   @Tag("long")
   void fixedLivesFindABugInCatchingUp(PlantedBug bug, Promise broken) {
     boolean isFound =
-        Arrays.stream(FIXED_SEEDS)
+        IntStream.concat(Arrays.stream(MILD_SEEDS), Arrays.stream(FIXED_SEEDS))
             .mapToObj(seed -> Folders.inTemporary(root -> Lifetime.run(seed, root, bug)))
             .anyMatch(life -> life.broken().containsKey(broken));
 
@@ -146,7 +153,7 @@ final class LifetimeTest {
   @Tag("long")
   void fixedLivesFindABugInTopicsOrLeaves(Messaging.Bug bug, Promise broken) {
     boolean isFound =
-        Arrays.stream(FIXED_SEEDS)
+        IntStream.concat(Arrays.stream(MILD_SEEDS), Arrays.stream(FIXED_SEEDS))
             .mapToObj(seed ->
                 Folders.inTemporary(root -> Lifetime.run(seed, root, Optional.empty(), bug)))
             .anyMatch(life -> life.broken().containsKey(broken));

@@ -1,7 +1,6 @@
 package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.node.lifetime.Holdings.Copy;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,14 +11,6 @@ import java.util.stream.Stream;
  * neighbour, whatever gaps it has reported.
  */
 final class LossCauses {
-  /** A node asks for nothing older than this share of the IDs that it remembers. */
-  private static final double RECOGNISED = 0.9;
-
-  /** It searches for a recorded loss until it has stored this many times those IDs. */
-  private static final double SEARCHED = 1.75;
-
-  private static final long FIRST_READ_NANOS = Duration.ofSeconds(15).toNanos();
-
   private final World world;
 
   /** A node could fetch a copy from this time on. */
@@ -123,168 +114,39 @@ final class LossCauses {
             .isPresent()) {
       return Optional.of(Cause.AWAITS_A_LOST_ORIGIN);
     }
-    // A new node reads one log after another, and the first may already fill its memory.
-    long readBy =
-        chance.from() + (copy.tracked.acceptedAt < node.history.joinedAt ? FIRST_READ_NANOS : 0);
-    long soughtFrom =
-        Math.min(readBy, world.gapCauses.firstMissed(node, copy).orElse(Holdings.NEVER));
-    if (isOlderThanMemory(node, copy.tracked, soughtFrom)
-        || (soughtFrom == readBy && followsAFullMemoryOfNewerOnes(node, copy))
-        || hasStoredSince(node, copy.tracked, chance.from() + Contacts.EXCHANGE_NANOS, SEARCHED)) {
-      return Optional.of(Cause.OLDER_THAN_MEMORY);
-    }
-    if (isRestoredBehindTheCursor(node, copy)) {
-      return Optional.of(Cause.RESTORED_BEHIND_THE_CURSOR);
-    }
-    if (isRepairedBehindTheCursor(node, chance)) {
-      return Optional.of(Cause.REPAIRED_BEHIND_THE_CURSOR);
-    }
-    // Between members, a clock that changes after their first full exchange comes too late.
-    boolean areMembers = !node.isLeaf && !copy.node.isLeaf;
-    if (isMisdated(node, copy, areMembers ? chance.from() + Contacts.EXCHANGE_NANOS : now())
-        || isHistoryThatAnotherMemberMisdates(node, copy.tracked)) {
-      return Optional.of(Cause.MISDATED);
-    }
-    return Optional.empty();
+    return Optional.of(Cause.PASSED_OVER)
+        .filter(_ -> mayPassOver(node, copy, chance.from() + Contacts.EXCHANGE_NANOS));
   }
 
-  /**
-   * A new member adopts the cursors of the first log that seems to have all the history it wants.
-   */
-  private boolean isHistoryThatAnotherMemberMisdates(Node node, Tracked tracked) {
-    return world.scenario.isPrivate()
-        && !node.isLeaf
-        && tracked.acceptedAt < node.history.joinedAt
-        && world.holdings.copies(tracked).stream()
-            .anyMatch(it ->
-                !it.node.isLeaf
-                    && it.storedAt < node.history.joinedAt
-                    && isMisdated(node, it, node.history.joinedAt));
+  /** Whether a node that reads a copy's place by some time may leave it there. */
+  private boolean mayPassOver(Node node, Copy copy, long until) {
+    return maySeemTooOld(node, copy.tracked, until) || isRestoredOrRepaired(copy);
   }
 
-  /**
-   * A node reads a log in its order. If the log got an old transaction late, the newer ones before
-   * it can fill the node's memory first.
-   */
-  private boolean followsAFullMemoryOfNewerOnes(Node node, Copy copy) {
-    long spreadAt = world.holdings.copies(copy.tracked).getFirst().storedAt;
-    long newer =
-        world.holdings.copies(copy.node).stream()
-            .filter(it -> it.position < copy.position && node.history.hasStanding(it.tracked))
-            .map(it -> it.tracked)
-            .distinct()
-            .filter(it -> world.holdings.copies(it).getFirst().storedAt > spreadAt)
-            .count();
-    return !node.isArchive && newer >= world.scenario.idsOf(node);
+  /** Such a copy can lie behind the cursors of those who have read its log. */
+  boolean isRestoredOrRepaired(Copy copy) {
+    return world.transcript.tolerates(Leniency.PASSING_OVER)
+        && (copy.node.history.wasRestored
+            || world.holdings.copies(copy.node, copy.tracked).size() > 1);
   }
 
-  /** Whether a node has passed the place of a copy between its pruning and a restore. */
-  boolean isRestoredBehindTheCursor(Node node, Copy copy) {
-    return copy.node.history.wasRestored
-        && world.holdings.copies(copy.node, copy.tracked).stream()
-            .filter(
-                it -> it.position == copy.position && it.isPruned() && it.endedAt < copy.storedAt)
-            .anyMatch(it -> world.contacts.met(node, copy.node, it.endedAt, copy.storedAt));
-  }
-
-  /**
-   * In a large open network, a node does not ask a log again for a body that it could not serve.
-   * Reconciliation finds the repair only among the holder's newest records. For any other node than
-   * an archive, an older one is {@link Cause#OLDER_THAN_MEMORY} anyway.
-   */
-  private boolean isRepairedBehindTheCursor(Node node, Chance chance) {
-    Copy copy = chance.copy();
-    List<Copy> log = world.holdings.copies(copy.node);
-    long newer =
-        log.stream()
-            .filter(it -> it.position > copy.position && it.storedAt <= chance.from())
-            .mapToLong(it -> it.position)
-            .distinct()
-            .count();
-    return node.isArchive
-        && !world.scenario.isPrivate()
-        && world.scenario.has(Mode.ABOVE_MESH_LIMIT)
-        && newer >= GapCauses.COMPARED * world.scenario.idsOf(copy.node)
-        && world.holdings.copies(copy.node, copy.tracked).stream()
-            .filter(it -> it.position == copy.position && it.isDestroyed())
-            .anyMatch(it -> world.contacts.met(node, copy.node, it.endedAt, copy.storedAt));
-  }
-
-  /** Whether a node could not tell at some time if it has ever had a transaction. */
-  boolean isOlderThanMemory(Node node, Tracked tracked, long nanos) {
-    return hasStoredSince(node, tracked, nanos, RECOGNISED);
-  }
-
-  /** Whether a node has filled a share of its memory since a transaction first reached any log. */
-  boolean hasStoredSince(Node node, Tracked tracked, long until, double share) {
-    return hasStoredBetween(node, world.holdings.copies(tracked).getFirst().storedAt, until, share);
-  }
-
-  private boolean hasStoredBetween(Node node, long from, long until, double share) {
-    return !node.isArchive
-        && world.holdings.copies(node).stream()
-                .filter(it -> from <= it.storedAt && it.storedAt <= until)
-                .mapToLong(it -> it.position)
-                .distinct()
-                .count()
-            >= share * world.scenario.idsOf(node);
-  }
-
-  /**
-   * Bytes that have returned after pruning take their date from the first record. Once that is
-   * forgotten, only a node that wants the whole history asks for them.
-   */
-  private boolean hasLostItsDate(Node node, Copy copy) {
-    return !node.isArchive
-        && !node.wantsHistory
-        && hasReturned(copy)
-        && world.holdings.copies(copy.node, copy.tracked).getFirst().forgottenAt != Holdings.NEVER;
-  }
-
-  /** Whether a copy looks too old to a node, usually because a clock has changed. */
-  boolean isMisdated(Node node, Copy copy) {
-    return isMisdated(node, copy, now());
-  }
-
-  /**
-   * A transaction looks older by as much as the clocks of its holders have gained since they stored
-   * it, and as the node's own clock has lost. That matters only if the transaction then seems to
-   * predate the node's first start, or the IDs that the node can compare.
-   */
-  private boolean isMisdated(Node node, Copy copy, long until) {
-    if (hasLostItsDate(node, copy)) {
-      return true;
-    }
-    List<Copy> copies = world.holdings.copies(copy.tracked);
-    if (copies.stream().noneMatch(it -> it.node.clock.wasEverWrong())
-        && !node.clock.wasEverWrong()) {
+  /** Whether a node has stored half its memory since a transaction, or a clock was wrong. */
+  boolean maySeemTooOld(Node node, Tracked tracked, long until) {
+    List<Copy> copies = world.holdings.copies(tracked);
+    if (!world.transcript.tolerates(Leniency.PASSING_OVER) || copies.isEmpty()) {
       return false;
     }
-    long spreadAt = copies.getFirst().storedAt;
-    long gained =
-        copies.stream()
-            .filter(it -> it.storedAt <= copy.storedAt)
-            .mapToLong(it -> it.node.clock.gainBetween(it.storedAt, until).toNanos())
-            .sum();
-    long lost = node.clock.lossBetween(oldestDateInUse(node, spreadAt), until).toNanos();
-    boolean seemsToPredateTheNode =
-        !node.isArchive
-            && !node.wantsHistory
-            && spreadAt - gained < node.beginOf(copy.tracked)
-            && (gained > 0 || node.clock.lossBetween(0, until).isPositive());
-    boolean seemsOlderThanMemory =
-        gained + lost > 0
-            && hasStoredBetween(node, 0, until, RECOGNISED)
-            && hasStoredBetween(node, spreadAt - gained - lost, until, GapCauses.COMPARED);
-    return seemsToPredateTheNode || seemsOlderThanMemory;
-  }
-
-  /** When a node stored the oldest record that it remembered at some time. */
-  private long oldestDateInUse(Node node, long nanos) {
-    return world.holdings.copies(node).stream()
-        .filter(it -> it.forgottenAt > nanos)
-        .mapToLong(it -> it.storedAt)
-        .reduce(nanos, Math::min);
+    // The authority's clock dates the grants of a leaf.
+    Stream<Node> clocks =
+        node.isLeaf
+            ? world.everyNode.stream()
+            : Stream.concat(Stream.of(node), copies.stream().map(it -> it.node));
+    long stored =
+        world.holdings.copies(node).stream()
+            .filter(it -> copies.getFirst().storedAt <= it.storedAt && it.storedAt <= until)
+            .count();
+    return (!node.isArchive && 2 * stored >= world.scenario.idsOf(node))
+        || clocks.anyMatch(it -> it.clock.wasEverWrong());
   }
 
   private long now() {

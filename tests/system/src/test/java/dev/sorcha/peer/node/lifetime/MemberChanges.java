@@ -161,7 +161,7 @@ final class MemberChanges {
   private void join() throws IOException, Issuer.RefusedException {
     // A new machine is set up on the authority's side, and a partition ends only for those it cut
     // off.
-    if (world.nodes.size() < Scenario.MAX_NODES && authority.host.side == 0) {
+    if (world.hasRoomForANewcomer() && authority.host.side == 0) {
       world.transcript.note("%s has joined", admit());
       world.transcript.reached(Situation.MEMBER_JOINED);
     }
@@ -185,7 +185,10 @@ final class MemberChanges {
 
   /** Removes a member that is no hub, and switches its machine off a little later. */
   private void remove(Member member) throws IOException, Issuer.RefusedException {
-    if (world.nodes.size() > 2 && member.host.isHealthy() && !isNeededForBadDays(member.host)) {
+    if (!world.scenario.has(Mode.MILD)
+        && world.nodes.size() > 2
+        && member.host.isHealthy()
+        && !isNeededForBadDays(member.host)) {
       operators.remove(authority, member.host.id.hex());
       world.transcript.note("%s is removed", member);
       member.host.isRemoved = true;

@@ -32,6 +32,8 @@ enum MessageExcuse {
   IMPORTED_WITHOUT_A_LINK,
   /** A new index began the stream with the oldest envelope that the log had. */
   BEFORE_A_NEW_INDEX,
+  /** See {@link Leniency#LATE_MESSAGES}. */
+  UNEXPLAINED,
   /** After a fault at the origin, the stream continued on a branch without the envelope. */
   FORKED,
 

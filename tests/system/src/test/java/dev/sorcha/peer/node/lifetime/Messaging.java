@@ -195,7 +195,7 @@ final class Messaging {
       signers.put(node, signer);
       owners.put(signer.id(), node);
     }
-    if (isDrawn()) {
+    if (isDrawn() && !world.scenario.has(Mode.MILD)) {
       loseIndex(node);
     }
     indexOf(node).onStarting(Files.exists(node.disk.folder.resolve(FileNames.TOPICS)));
@@ -203,7 +203,7 @@ final class Messaging {
   }
 
   /** A script has no nodes at the beginning, and leaves nothing to chance. */
-  private boolean isScripted() {
+  boolean isScripted() {
     return world.scenario.nodes() == 0;
   }
 
@@ -484,16 +484,19 @@ final class Messaging {
   }
 
   /** One step of a drawn life. */
-  void tick() {
+  void tick(boolean mayPublish) {
     world.leafChecks.checkBacklogs();
     for (NodeRun run : world.running()) {
       Open last = open.get(run.node);
       if (last != null && last.run() != run) {
         repeat(run);
-      } else if (world.random.nextInt(6) == 0) {
+      } else if (mayPublish && world.random.nextInt(6) == 0) {
         publish(
             run, world.pick(TOPICS), drawPadding(run.node), world.random.nextInt(1, MAX_BATCH + 1));
-      } else if (world.random.nextInt(200) == 0 && !envelopes.isEmpty() && !run.node.isLeaf) {
+      } else if (mayPublish
+          && world.random.nextInt(200) == 0
+          && !envelopes.isEmpty()
+          && !run.node.isLeaf) {
         forge(run);
       }
     }

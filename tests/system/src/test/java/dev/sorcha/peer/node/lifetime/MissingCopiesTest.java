@@ -58,29 +58,6 @@ final class MissingCopiesTest {
   }
 
   @Test
-  void newcomerThatMissesARecordDoubtsTheRestOfItsPage() {
-    Script.check(script -> {
-      Node log = script.start();
-      Node reader = script.start();
-      Tracked damaged = script.submit(log, 1).getFirst();
-      script.pass(Script.EVICTION);
-      script.submit(log, 3, Duration.ofMillis(20));
-      script.stop(reader);
-      script.damage(log, damaged);
-      script.start();
-      script.pass(Script.EXCHANGE);
-      script.stop(log);
-
-      script.restart(reader);
-      script.pass(Script.EXCHANGE);
-
-      assertThat(script.lifetime.world.transcript.toString())
-          .contains("b reports a loss in the log of a");
-      script.restart(log);
-    });
-  }
-
-  @Test
   void backlogWaitsOnlyOnceForAMemberThatHasPrunedIt() {
     Script.check(
         Scenario.small(true, 1),

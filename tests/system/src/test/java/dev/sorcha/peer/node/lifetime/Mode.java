@@ -21,5 +21,14 @@ enum Mode {
   /** The third and fifth nodes of a private network are leaves. Every third seed has them. */
   LEAVES,
   /** All nodes but the first are leaves, until {@link BadDays} adds a hub in the second round. */
-  SOLE_HUB
+  SOLE_HUB,
+  /**
+   * There is no wrong clock, damage, restore or import, and newcomers join before the first
+   * pruning. The judge has no {@link Leniency}. Every odd seed is mild, and the others are harsh.
+   */
+  MILD,
+  /** No node of a mild life forgets an ID, so the workload need not wait for anybody. */
+  LONG_MEMORY,
+  /** The full members have {@link Validators}, except the second and the fourth node. */
+  VALIDATORS
 }

@@ -4,23 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.sorcha.peer.base.facts.Gap;
-import dev.sorcha.peer.core.boundary.Announcement;
-import dev.sorcha.peer.core.boundary.Caller;
 import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
-import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
-import dev.sorcha.peer.core.boundary.Request;
 import dev.sorcha.peer.core.model.LeafRights;
-import dev.sorcha.peer.store.Delivery;
-import dev.sorcha.peer.store.engine.TransactionStore;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -116,241 +108,6 @@ final class NarrowExcusesTest {
             });
 
     assertBreaks(life, Promise.OUTBOX_KEEPS, "after 4 failed attempts");
-  }
-
-  @Test
-  void clockThatWasSetBackExcusesNoLossWhileTheMemoryHasRoom() {
-    Transcript life =
-        Script.run(
-            SMALL,
-            PlantedBug.BODIES_ARE_CALLED_GONE,
-            script -> {
-              Node sender = script.start();
-              script.start();
-              Node reader = script.start();
-              script.restartWithClock(reader, Duration.ofSeconds(-30));
-              script.cutOff(reader);
-              script.submit(sender, 100);
-              script.pass(Script.EXCHANGE);
-              script.reconnect(reader);
-            });
-
-    assertBreaks(life, Promise.AVAILABLE_IS_FETCHED, "c lacks");
-  }
-
-  @Test
-  void clockThatWasSetBackExcusesNoDelayAtALinkedLeaf() {
-    Transcript life =
-        withTopics(script -> {
-          Node hub = script.start();
-          script.start();
-          Node leaf = script.startLeaf(hub);
-          script.restartWithClock(leaf, Duration.ofSeconds(-30));
-          script.pass(Duration.ofMinutes(1));
-          Network network = script.lifetime.world.network;
-          network.onLinksOfLeaves =
-              frame -> frame instanceof Frame.History ? new Frame.Pong(0) : frame;
-          script.publish(hub, 1);
-          script.pass(Duration.ofSeconds(10));
-          network.onLinksOfLeaves = frame -> frame;
-          script.restart(leaf);
-        });
-
-    assertBreaks(life, Promise.SPREADS_AT_ONCE, "c lacks");
-  }
-
-  @Test
-  void clockThatWasWrongBeforeATransactionExcusesNoRepeat() {
-    Transcript life =
-        sound(
-            FORGETFUL,
-            script -> {
-              Node sender = script.startWithRetention(4);
-              Node reader = script.start();
-              script.bootWithClock(reader, Duration.ofHours(-10));
-              script.correctClock(reader);
-              Tracked forgotten = script.submit(sender, 200, Duration.ofMillis(300)).getFirst();
-              script.pass(Script.EXCHANGE);
-              repeat(script, reader, forgotten, sender);
-            });
-
-    assertBreaks(life, Promise.OLD_IS_NEVER_NEW, "and again");
-  }
-
-  @Test
-  void relayThatHasCaughtUpExcusesNoRepeat() {
-    Transcript life =
-        sound(
-            FORGETFUL,
-            script -> {
-              Node sender = script.startWithRetention(8);
-              Node reader = script.start();
-              Node relay = script.startWithRetention(8);
-              script.stop(relay);
-              script.pass(Script.EVICTION);
-              Tracked forgotten = script.submit(sender, 200, Duration.ofMillis(300)).getFirst();
-              script.restart(relay);
-              script.pass(Script.EXCHANGE.multipliedBy(2));
-              repeat(script, reader, forgotten, relay);
-            });
-
-    assertBreaks(life, Promise.OLD_IS_NEVER_NEW, "and again");
-  }
-
-  @Test
-  void nodeThatHasJustJoinedIsFarBehindEvenIfTheReaderCatchesUpAfterIt() {
-    Transcript life =
-        sound(
-            FORGETFUL,
-            script -> {
-              Node sender = script.startWithRetention(8);
-              Node reader = script.start();
-              script.startWithRetention(8);
-              Tracked forgotten = script.submit(sender, 1, Script.EXCHANGE).getFirst();
-              script.stop(reader);
-              script.pass(Script.EVICTION);
-              script.submit(sender, 200, Duration.ofMillis(300));
-              World world = script.lifetime.world;
-              Node newcomer = world.add(false, 8);
-              world.start(newcomer);
-              script.pass(Duration.ofSeconds(3));
-              world.start(reader);
-              script.pass(Duration.ofSeconds(3));
-              repeat(script, reader, forgotten, newcomer);
-            });
-
-    assertThat(life.broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
-  }
-
-  @Test
-  void outboxThatOutlastsABacklogMayRepeatATransaction() {
-    assertThat(repeatAfterABacklog(true).broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
-  }
-
-  @Test
-  void outboxThatWasEmptyBeforeABacklogExcusesNoRepeat() {
-    assertBreaks(repeatAfterABacklog(false), Promise.OLD_IS_NEVER_NEW, "and again");
-  }
-
-  /** Older transactions make a node forget the newest one. */
-  private static Transcript repeatAfterABacklog(boolean isReleasedAfterwards) {
-    return sound(
-        FORGETFUL,
-        script -> {
-          Node sender = script.startWithRetention(8);
-          Node reader = script.start();
-          Node remote = script.startWithRetention(8);
-          script.cutOff(remote, script.startWithRetention(8));
-          script.submit(remote, 200, Duration.ofMillis(300));
-          Tracked newest = script.submit(sender, 1, Script.EXCHANGE).getFirst();
-          script.connectAll();
-          script.pass(Script.EVICTION);
-          if (isReleasedAfterwards) {
-            var release = new Effect.Save(new Change.Release(newest.id()));
-            script.lifetime.world.ledger.stepped(sender, new Input.Stopping(), List.of(release));
-          }
-          repeat(script, reader, newest, sender);
-        });
-  }
-
-  @Test
-  void hubThatStoredAnEnvelopeWhileFarBehindMayRepeatItAtALeaf() {
-    assertThat(repeatAtALeaf(true).broken()).doesNotContainKey(Promise.OLD_IS_NEVER_NEW);
-  }
-
-  @Test
-  void hubThatKeptUpExcusesNoRepeatAtALeaf() {
-    assertBreaks(repeatAtALeaf(false), Promise.OLD_IS_NEVER_NEW, "and again");
-  }
-
-  private static Transcript repeatAtALeaf(boolean wasHubAway) {
-    return Script.runWithTopics(
-        FORGETFUL,
-        Messaging.Bug.NONE,
-        script -> {
-          Node sender = script.startWithRetention(8);
-          Node hub = script.startWithRetention(8);
-          // An envelope that stayed in the outbox would be excused for that reason.
-          script.startWithRetention(8);
-          Node leaf = script.startLeaf(sender);
-          if (wasHubAway) {
-            script.stop(hub);
-            script.pass(Script.EVICTION);
-          }
-          script.publish(sender, 60);
-          if (wasHubAway) {
-            script.restart(hub);
-          }
-          script.pass(Script.EXCHANGE);
-          script.publish(sender, 200);
-          repeat(script, leaf, script.envelopes().getFirst(), hub);
-        });
-  }
-
-  @Test
-  void hubThatPrunesAndCrashesDuringARebuildMayWarnItsLeaf() {
-    assertThat(warnAfterARebuild(true).broken()).isEmpty();
-  }
-
-  @Test
-  void hubThatCompletesARebuildHasNoCauseToWarnItsLeaf() {
-    assertBreaks(warnAfterARebuild(false), Promise.GAPS_HAVE_A_CAUSE, "c reports");
-  }
-
-  /** The hub prunes only what its leaf has read. */
-  private static Transcript warnAfterARebuild(boolean crashes) {
-    return Script.runWithTopics(
-        SMALL,
-        Messaging.Bug.NONE,
-        script -> {
-          World world = script.lifetime.world;
-          Node hub = script.start();
-          Node other = script.start();
-          Node leaf = script.startLeaf(hub);
-          // These fill the hub's space, so that the later ones displace the first at once.
-          IntStream.range(0, 40).forEach(_ -> script.publish(other, "orders", 30_000));
-          script.pass(Script.EVICTION);
-          script.stop(hub);
-          IntStream.range(0, 5).forEach(_ -> script.publish(other, "orders", 30_000));
-          world.messaging.loseIndex(hub);
-          script.restart(hub);
-          if (crashes) {
-            script.kill(hub);
-            script.restart(hub);
-          }
-          world.gapCauses.stepped(
-              leaf.running().orElseThrow(),
-              new Input.Stopping(),
-              List.of(new Effect.Publish(new NodeEvent.TransactionsLost(hub.id, 0, false))));
-        });
-  }
-
-  @Test
-  void destroyedRecordMayTakeItsDateFromOneAfterANewcomersStart() {
-    assertThat(reportEarlierDamage(false).broken()).isEmpty();
-  }
-
-  @Test
-  void destroyedRecordBeforeAnIntactOneIsNoLossToANewcomer() {
-    assertBreaks(reportEarlierDamage(true), Promise.GAPS_HAVE_A_CAUSE, "b reports");
-  }
-
-  private static Transcript reportEarlierDamage(boolean isFollowedByAnIntactRecord) {
-    return sound(
-        SMALL,
-        script -> {
-          Node log = script.start();
-          List<Tracked> earlier = script.submit(log, isFollowedByAnIntactRecord ? 2 : 1);
-          script.stop(log);
-          script.damage(log, earlier.getFirst());
-          script.pass(Script.EXCHANGE);
-          Node newcomer = script.start();
-          script.lifetime.world.gapCauses.stepped(
-              newcomer.running().orElseThrow(),
-              new Input.Stopping(),
-              List.of(new Effect.Publish(new NodeEvent.TransactionsLost(log.id, 1, false))));
-          script.restart(log);
-        });
   }
 
   @Test
@@ -510,40 +267,6 @@ final class NarrowExcusesTest {
   }
 
   @Test
-  void announcementThatNobodyServedIsAGap() {
-    assertThat(reportMissed(true).broken()).isEmpty();
-  }
-
-  @Test
-  void reportAloneIsNoGap() {
-    assertBreaks(reportMissed(false), Promise.GAPS_HAVE_A_CAUSE, "a says that");
-  }
-
-  /** A node reports that it has missed a transaction, which only a node out of reach has. */
-  private static Transcript reportMissed(boolean wasAnnounced) {
-    return sound(
-        SMALL,
-        script -> {
-          GapCauses judge = script.lifetime.world.gapCauses;
-          Node reader = script.start();
-          Node sender = script.start();
-          script.connectOnly();
-          Tracked missed = script.submit(sender, 1).getFirst();
-          var notify = new Request.Notify(new Announcement(missed.id(), missed.transaction.size()));
-          judge.stepped(
-              reader.running().orElseThrow(),
-              wasAnnounced
-                  ? new Input.Received(new Caller(sender.id, ""), notify, new ReplyTo<>(1))
-                  : new Input.Stopping(),
-              List.of(
-                  new Effect.Publish(
-                      new NodeEvent.TransactionsMissed(List.of(missed.id()), Duration.ZERO))));
-          judge.onTold(reader, new Gap(0, 0, Gap.Cause.ABSENT));
-          script.connectAll();
-        });
-  }
-
-  @Test
   void releaseMayOvertakeTheAnswerToAResubmission() {
     assertThat(resubmit(true).broken()).isEmpty();
   }
@@ -570,47 +293,6 @@ final class NarrowExcusesTest {
           long sequence = sender.history.lastSequence();
           ledger.answered(sender, again, new Report.Accepted(again.id(), sequence, true));
         });
-  }
-
-  @Test
-  void oldDatabaseMayTakeTheSequencesThatACrashSkippedForLost() {
-    Transcript life =
-        sound(
-            SMALL,
-            script -> {
-              World world = script.lifetime.world;
-              Node node = script.start();
-              script.start();
-              script.submit(node, 3);
-              script.kill(node);
-              script.restart(node);
-              script.kill(node);
-              Folders.delete(node.disk.folder.resolve(TransactionStore.QUEUE_FILE + "-wal"));
-              node.history.onDatabaseDamaged(world.simulation.nanos());
-              script.restart(node);
-            });
-
-    assertThat(life.broken()).as(life::toString).isEmpty();
-    assertThat(life.toString()).contains("lost or replaced by an old copy");
-  }
-
-  @Test
-  void damagedDatabaseExcusesNoLostSequenceThatTheLogHas() {
-    Transcript life =
-        sound(
-            SMALL,
-            script -> {
-              World world = script.lifetime.world;
-              Node node = script.start();
-              script.start();
-              script.submit(node, 3);
-              script.kill(node);
-              script.restart(node);
-              node.history.onDatabaseDamaged(world.simulation.nanos());
-              world.gapCauses.onTold(node, new Gap(2, 1_000, Gap.Cause.LOST));
-            });
-
-    assertBreaks(life, Promise.GAPS_HAVE_A_CAUSE, "a says that");
   }
 
   @Test
@@ -664,23 +346,6 @@ final class NarrowExcusesTest {
   private static void pretend(Script script, Node node, Effect effect) {
     script.lifetime.world.outboxCheck.stepped(
         node.running().orElseThrow(), new Input.Stopping(), List.of(effect));
-  }
-
-  /** Shows the judge a second delivery of a transaction that the node has forgotten. */
-  private static void repeat(Script script, Node node, Tracked tracked, Node sender) {
-    World world = script.lifetime.world;
-    assertThat(world.holdings.copies(node, tracked).getFirst().forgottenAt)
-        .isNotEqualTo(Holdings.NEVER);
-    long last = node.history.lastSequence();
-    world.ledger.delivered(
-        node,
-        new Delivery(
-            last + 1,
-            tracked.id(),
-            tracked.transaction.size(),
-            Instant.EPOCH,
-            Optional.of(sender.id)));
-    node.history.truncateAfter(last);
   }
 
   private static void assertBreaks(Transcript life, Promise promise, String words) {

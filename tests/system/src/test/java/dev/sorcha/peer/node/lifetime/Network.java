@@ -493,6 +493,7 @@ final class Network {
       }
       onSent.accept(run.node, frame);
       world.backlogCheck.onSent(run, frame);
+      world.validators.onSent(run.node, frame);
       world.leaves.onSent(run.node, end.peer.node, frame);
       world.leafChecks.onSent(run, end.peer, frame);
       world.messaging.indexOf(end.peer.node).holes.onFrameFrom(run.node);
@@ -549,6 +550,9 @@ final class Network {
     @Override
     public void call(PeerId to, PeerAddress at, Transport transport, Request request) {
       world.backlogCheck.onCalled(run, request);
+      if (request instanceof Request.Notify(var what)) {
+        world.validators.requireAccepted(run.node, what.id(), "announces");
+      }
       Function<Failure, Input> failed = failure -> new Input.CallFailed(to, request, failure);
       connect(
           at,

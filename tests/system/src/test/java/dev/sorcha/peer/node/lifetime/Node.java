@@ -58,6 +58,8 @@ final class Node {
   /** Whether the authority has removed it. Its machine may still be running. */
   boolean isRemoved;
 
+  boolean isValidatorDown;
+
   final WallClock clock = new WallClock();
 
   /** When a fault last began or ended here. */
@@ -109,8 +111,9 @@ final class Node {
 
   /** Whether the network must bring this node a transaction. */
   boolean isOwed(Tracked tracked) {
-    return !isLeaf
-        || (RightsHistory.permits(rights.now(), tracked)
+    return (!isLeaf && !tracked.isForged)
+        || (isLeaf
+            && RightsHistory.permits(rights.now(), tracked)
             && tracked.acceptedAt >= rights.firstGrantOf(tracked));
   }
 
@@ -121,7 +124,7 @@ final class Node {
   }
 
   boolean isHealthy() {
-    return running().isPresent() && !disk.isLow && !disk.isFailing;
+    return running().isPresent() && !disk.isLow && !disk.isFailing && !isValidatorDown;
   }
 
   /** Whether the node is running and can read intact bytes of a transaction. */

@@ -21,14 +21,6 @@ final class NodeHistory {
   /** When each transaction was last stored, or was present when the core asked for it. */
   final Map<TxId, Long> savedAt = new HashMap<>();
 
-  /**
-   * Those that a peer has offered as recent, and that the node therefore dates by their arrival.
-   */
-  final Set<TxId> undated = new HashSet<>();
-
-  /** The old transactions that a peer has passed on to this node as recent ones, and why. */
-  final Map<Tracked, Cause> takenForRecent = new HashMap<>();
-
   /** When a fault last destroyed or damaged this node's copy of each transaction. */
   final Map<TxId, Long> destroyedAt = new HashMap<>();
 
@@ -37,9 +29,6 @@ final class NodeHistory {
 
   /** When an application or an operator last gave each transaction to this node. */
   final Map<TxId, Long> givenAt = new HashMap<>();
-
-  /** When an import last brought back each transaction that this node had pruned. */
-  final Map<TxId, Long> reimportedAt = new HashMap<>();
 
   /** Why each repeated transaction was last delivered again. */
   final Map<Tracked, Cause> repeats = new HashMap<>();
@@ -59,9 +48,6 @@ final class NodeHistory {
   /** When a fault last hit the mark without which its folder may be an old copy. */
   long markDamagedAt = -1;
 
-  /** When a fault last hit the database or a mark; negative if none has. */
-  long databaseDamagedAt = -1;
-
   /** Whether a fault has damaged the database or a mark since the last start. */
   boolean isDatabaseDamaged;
 
@@ -72,12 +58,6 @@ final class NodeHistory {
   static final class Entry {
     final long sequence;
     final Tracked tracked;
-
-    /** The number of earlier deliveries of this node. */
-    final int position;
-
-    /** The number of transactions in the ledger at the time of the delivery. */
-    final int ledgerSize;
 
     /** The virtual time of the delivery, in nanoseconds. */
     final long storedAt;
@@ -91,12 +71,10 @@ final class NodeHistory {
     /** The delivery of the same transaction before this one. */
     private @Nullable Entry earlier;
 
-    Entry(long sequence, Tracked tracked, int position, int ledgerSize, long storedAt) {
+    Entry(long sequence, Tracked tracked, long storedAt) {
       this.storedAt = storedAt;
       this.sequence = sequence;
       this.tracked = tracked;
-      this.position = position;
-      this.ledgerSize = ledgerSize;
     }
   }
 
@@ -108,17 +86,16 @@ final class NodeHistory {
     return bySequence.isEmpty() ? 0 : bySequence.lastKey();
   }
 
-  void add(long sequence, Tracked tracked, int ledgerSize, long nanos) {
-    Entry entry = new Entry(sequence, tracked, bySequence.size(), ledgerSize, nanos);
+  void add(long sequence, Tracked tracked, long nanos) {
+    Entry entry = new Entry(sequence, tracked, nanos);
     entry.isRepeat = hasStanding(tracked);
     bySequence.put(sequence, entry);
     entry.earlier = latest.put(tracked.id(), entry);
   }
 
-  void onDatabaseDamaged(long nanos) {
+  void onDatabaseDamaged() {
     rollbacks++;
     isDatabaseDamaged = true;
-    databaseDamagedAt = nanos;
   }
 
   /** Forgets the deliveries after a sequence, which the node will use again. */

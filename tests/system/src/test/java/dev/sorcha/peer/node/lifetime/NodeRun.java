@@ -98,6 +98,10 @@ final class NodeRun implements SimulatedStore.Hardware {
     NodeSettings settings =
         scenario
             .settings(node, world.bootstrapOf(node))
+            .with(it ->
+                it.gossip =
+                    it.gossip.withValidates(
+                        it.gossip.validates() && world.bug != PlantedBug.IGNORES_THE_VALIDATOR))
             .with(it -> it.dataDir = node.disk.mounted())
             .with(it ->
                 it.topics =
@@ -167,6 +171,7 @@ final class NodeRun implements SimulatedStore.Hardware {
       store.publications().report(Long.MAX_VALUE, 0);
       store.holdForTopics(Long.MAX_VALUE);
     }
+    world.validators.onStarting(this);
     world.simulation.add(loop, Duration.ofMillis(1));
     world.simulation.add(writer, Duration.ofMillis(5), this::observeLog);
   }
@@ -187,7 +192,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     }
     world.outboxCheck.stepped(this, input, effects);
     world.ledger.stepped(node, input, effects);
-    world.gapCauses.stepped(this, input, effects);
+    world.gapCauses.stepped(this, effects);
     world.cursorCheck.stepped(node, effects);
     node.savedState.stepped(this, world.transcript, input, effects);
   }
@@ -276,6 +281,7 @@ final class NodeRun implements SimulatedStore.Hardware {
     if (isAlive) {
       observeLog();
       deliveries.forEach(it -> world.ledger.delivered(node, it));
+      deliveries.forEach(it -> world.validators.requireAccepted(node, it.id(), "stores"));
       deliveries.forEach(it -> world.messaging.onStored(node, it.id()));
       topics.onCommitted(deliveries);
     }
@@ -313,7 +319,6 @@ final class NodeRun implements SimulatedStore.Hardware {
     if (isAlive) {
       die();
       node.history.wasKilled = true;
-      world.gapCauses.onCrashed(node);
       Folders.copy(node.disk.folder, snapshot());
       node.disk.blocks.cache.setPaused(true);
       String unflushed = losesPower ? node.disk.unflushed() : "";

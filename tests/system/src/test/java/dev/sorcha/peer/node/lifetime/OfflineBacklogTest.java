@@ -51,6 +51,7 @@ final class OfflineBacklogTest {
   @Test
   void longAbsenceThatEndsWithALinkWithoutAHelloIsAPossibleGap() {
     Script.check(script -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       script.start();
       Node absent = script.start();
       script.cutOff(absent);

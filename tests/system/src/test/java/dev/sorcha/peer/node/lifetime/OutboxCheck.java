@@ -166,7 +166,7 @@ final class OutboxCheck {
         peer.cannotStoreUntil =
             condition.cannotStore() ? Holdings.NEVER : Math.min(peer.cannotStoreUntil, now());
       }
-      case Frame.Declined(var ids, _) ->
+      case Frame.Declined(var ids, _, _) ->
           ids.forEach(id -> refusedAt.put(new Offer(by.run.node, peer.id, id), now()));
       default -> {}
     }

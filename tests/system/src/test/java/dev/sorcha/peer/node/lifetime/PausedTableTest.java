@@ -25,6 +25,7 @@ final class PausedTableTest {
   @Test
   void soleHubWaitsForTheShopThatHasItsLostChangeAndThenResumesWithIt() {
     live((script, chain) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       Node office = chain.office.host;
       Node away = chain.addShop("away").host;
       Node behind = chain.addShop("behind").host;

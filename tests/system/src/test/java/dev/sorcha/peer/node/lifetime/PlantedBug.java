@@ -47,7 +47,9 @@ enum PlantedBug {
   /** An outbox releases a transaction after the first acknowledgement. */
   ONE_COPY_IS_CUSTODY,
   /** An outbox makes a dead letter after four failed attempts. */
-  GIVES_UP_TOO_EARLY;
+  GIVES_UP_TOO_EARLY,
+  /** {@link NodeRun} plants this one. */
+  IGNORES_THE_VALIDATOR;
 
   /** Returns the settings that a core gets in place of the configured ones. */
   NodeConfig change(NodeConfig config) {

@@ -191,6 +191,7 @@ final class PriorityTopicsTest {
         Way.FROM_A_LEAF,
         true,
         fleet -> {
+          fleet.script.tolerate(Leniency.NEEDLESS_WARNINGS);
           List<Node> hubs = List.of(fleet.hub, fleet.otherHub);
           hubs.forEach(fleet.script::takeSnapshot);
           fleet.link();
@@ -258,28 +259,6 @@ final class PriorityTopicsTest {
           fleet.unlink();
           fleet.link();
           fleet.script.awaitAll(fleet.ship, List.of(backlog.getLast()));
-        });
-  }
-
-  @Test
-  @Tag("long")
-  void commandArrivesWhileLiveTrafficWaitsForDisplacedIds() {
-    live(
-        Scenario.small(true, 2).with(Mode.THIN_LINE),
-        Way.TO_A_FULL_MEMBER,
-        true,
-        fleet -> {
-          fleet.script.pass(Script.EVICTION);
-          fleet.script.submit(fleet.hub, 1_200);
-          fleet.link();
-          fleet.script.submit(fleet.hub, 250);
-          Tracked reading = fleet.publish(READINGS, 1, 0).getFirst();
-
-          fleet.expectPromptly(fleet.alarm());
-
-          fleet.script.pass(PROMPTLY);
-          assertThat(fleet.has(reading)).isFalse();
-          fleet.script.awaitAll(fleet.ship, List.of(reading));
         });
   }
 

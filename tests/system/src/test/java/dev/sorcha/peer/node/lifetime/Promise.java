@@ -8,7 +8,7 @@ enum Promise {
   REFUSED_IS_GONE,
   /** D4: an accepted transaction stays in the outbox until it has custody or five attempts fail. */
   OUTBOX_KEEPS,
-  /** D4: a submitter hears of custody only with the peers that have acknowledged a copy. */
+  /** D4: a submitter hears only of acknowledged copies, and of no fewer than it has asked for. */
   CUSTODY_IS_REAL,
   /** D5: the outbox drains when all nodes are healthy. */
   OUTBOX_DRAINS,
@@ -24,7 +24,7 @@ enum Promise {
   AVAILABLE_IS_FETCHED,
   /** A node that lacks a transaction shows that to its operator. */
   STATUS_IS_TRUE,
-  /** D8: each gap has a cause that concerns its node and its place. */
+  /** A node warns of a gap only if it or its hub lacks a transaction that some log has lost. */
   GAPS_HAVE_A_CAUSE,
   /** A member has what lies before the cursor that it reports, or has recorded a loss. */
   CURSOR_IS_TRUE,
@@ -39,6 +39,8 @@ enum Promise {
   /** T3: no message is late or missing unless the life has given it a cause. */
   HOLES_HAVE_A_CAUSE,
 
+  /** By default, a subscriber gets no late or retired message, and the node keeps each for it. */
+  UNSAFE_MESSAGES_ARE_SET_ASIDE,
   /** T4: a repeated request creates no second message. */
   RETRY_MAKES_NO_SECOND,
   /** A complete table has the values that its origin had at that version. */
@@ -70,13 +72,17 @@ enum Promise {
 
   /** A leaf is sent no ID or body outside its topics, apart from its own. */
   LEAVES_GET_ONLY_THEIR_TOPICS,
-  /** A hub has every message that a linked leaf has published and still stores. */
+  /** A hub has every message that only a linked leaf can give it. */
   LEAVES_SUPPLY_THEIR_HUBS,
   /** A hub never shows a leaf as less far behind than it is. */
   BACKLOG_OF_A_LEAF_IS_TRUE,
   /** A reader gets no message outside its topics and origins. */
   READERS_GET_ONLY_THEIR_SELECTION,
 
+  /** A settled network carries new transactions once, without a repeat or a warning. */
+  NETWORK_RECOVERS,
+  /** A validating node stores and sends only what its validator has accepted. */
+  ONLY_FORGERIES_STAY_OUT,
   /** The topic index keeps its invariants, unless a fault has damaged its file. */
   INDEX_IS_CONSISTENT,
   /** A node prunes only what its limits of age, number or space require. */

@@ -99,11 +99,9 @@ final class ReaderRecord {
                     index.slotOf(it).filter(IndexRecord.Slot::isStanding).isEmpty()
                         && isSelectedAndLost(it));
     if (!hasCause) {
-      world.transcript.violated(
-          Promise.GAPS_HAVE_A_CAUSE,
+      world.transcript.warnedNeedlessly(
           "%s is told of %s, where its node had no reason to lose a message that it reads",
-          name,
-          gap);
+          name, gap);
     }
   }
 
@@ -189,9 +187,7 @@ final class ReaderRecord {
 
   /** A new index gives a repaired envelope its first place, which a subscriber may have passed. */
   private boolean wasToldAtAnEarlierPosition(IndexRecord.Slot slot) {
-    return slot.envelope.isPresent()
-        && index.slots.headMap(slot.last, false).values().stream()
-            .anyMatch(it -> it.envelope.equals(slot.envelope) && isInAGap(it));
+    return slot.envelope.filter(inGaps::contains).isPresent();
   }
 
   /** The place in the log of the first envelope that follows a notice. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lives in which only a shop still has what the office has published. */
 @Tag("system")
@@ -44,9 +44,10 @@ final class ReceivedRecoveryTest {
 
   /** The office publishes again before the shop returns, so the two streams have the same head. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void restoredSoleHubGetsItsOwnMessagesBack(int messagesInBackup) {
+  @CsvSource({"0, false", "1, false", "1, true"})
+  void restoredSoleHubGetsItsOwnMessagesBack(int messagesInBackup, boolean isUnnoticed) {
     Chain.check((script, chain) -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       Node office = chain.office.host;
       Node shop = chain.addShop("shop").host;
       script.publish(office, "orders", 0);
@@ -58,7 +59,11 @@ final class ReceivedRecoveryTest {
       script.publish(office, 1);
       script.awaitAll(shop, List.of(script.envelopes().getLast()));
       script.stop(shop);
-      script.lifetime.faults.restore(office);
+      if (isUnnoticed) {
+        script.rollBack(office);
+      } else {
+        script.lifetime.faults.restore(office);
+      }
       script.pass(Script.EXCHANGE);
       script.publish(office, 1);
 
@@ -73,7 +78,7 @@ final class ReceivedRecoveryTest {
   }
 
   @Test
-  void shopThatWasAwayForAWeekIsAskedOnlyAboutAnAbsentHubAndOffersNothing() {
+  void shopThatWasAwayForAWeekIsAskedOnlyAboutItsHubAndAnAbsentOneAndOffersNothing() {
     Chain.check((script, chain) -> {
       Node second = chain.addHub("second").host;
       Node shop = chain.addShop("shop").host;
@@ -95,7 +100,8 @@ final class ReceivedRecoveryTest {
 
       script.restart(shop);
       script.pass(MINUTE);
-      assertThat(questions).isEmpty();
+      assertThat(questions).hasSizeBetween(1, 2).allMatch(Comparison.AskEnds.class::isInstance);
+      questions.clear();
 
       script.stop(second);
       script.pass(Script.EVICTION);

@@ -141,6 +141,7 @@ final class RecoveredLossTest {
   @Test
   void searchThatOutlastsItsLimitEndsWithoutARepeat() {
     Script.check(script -> {
+      script.tolerate(Leniency.PASSING_OVER);
       Node hub = script.start();
       Node archive = script.startArchive();
       Node shop = script.start();

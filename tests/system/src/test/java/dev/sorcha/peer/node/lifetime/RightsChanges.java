@@ -30,7 +30,7 @@ final class RightsChanges {
     this.random = new SplittableRandom(~seed);
   }
 
-  /** This holds for a third of the seeds that have leaves. */
+  /** This holds for a third of the harsh seeds that have leaves. */
   static boolean areDrawnBy(long seed) {
     return Math.floorMod(seed, 9) == 3;
   }

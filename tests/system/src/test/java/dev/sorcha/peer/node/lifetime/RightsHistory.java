@@ -31,10 +31,6 @@ final class RightsHistory {
     return changes.lastEntry().getValue();
   }
 
-  long changedAt() {
-    return changes.lastKey();
-  }
-
   /** All rights that were in force at a time or later. */
   Stream<LeafRights> since(long nanos) {
     return changes.tailMap(changes.floorKey(Math.max(ALWAYS, nanos))).values().stream();
@@ -59,11 +55,7 @@ final class RightsHistory {
     return since(nanos).allMatch(it -> tracked.topic.filter(it::mayPublish).isPresent());
   }
 
-  /** Whether a topic to receive was added or returned after a time. */
-  boolean hasGrownSince(long nanos) {
-    return timesGrownSince(nanos) > 0;
-  }
-
+  /** How often a topic to receive was added or returned after a time. */
   long timesGrownSince(long nanos) {
     return changes.tailMap(Math.max(ALWAYS, nanos), false).entrySet().stream()
         .filter(it ->

@@ -2,7 +2,6 @@ package dev.sorcha.peer.node.lifetime;
 
 import dev.sorcha.peer.base.config.NodeSettings;
 import dev.sorcha.peer.base.config.TrustedPeerLimits;
-import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogQuery;
 import dev.sorcha.peer.core.config.NodeConfig;
 import dev.sorcha.peer.core.gossip.GossipConfig;
@@ -45,6 +44,9 @@ record Scenario(
   /** With this memory, the twelve pages of a request have 1,000 records each. */
   private static final int IDS_FOR_FULL_PAGES = 120_000;
 
+  /** A life has fewer transactions than this many times {@code ids}. */
+  private static final int LONG_MEMORY_FACTOR = 20;
+
   private static final Duration WEEK = Duration.ofDays(7);
   private static final long BYTES_WITH_LARGE_BODIES = 16 << 20;
 
@@ -54,20 +56,19 @@ record Scenario(
   /** How long readers wait for a repair. */
   static final Duration READER_WAIT = Duration.ofSeconds(10);
 
-  /** Draws a scenario; {@code chosen} replaces the kinds of faults that are drawn. */
-  static Scenario draw(RandomGenerator random, boolean hasLeaves, Optional<Set<Fault>> chosen) {
+  /** Draws a scenario; {@code chosen} replaces the kinds of faults, and makes the life harsh. */
+  static Scenario draw(RandomGenerator random, long seed, Optional<Set<Fault>> chosen) {
+    boolean hasLeaves = seed % 3 == 0;
+    boolean isMild = isMild(seed) && chosen.isEmpty();
     Set<Fault> faults = EnumSet.noneOf(Fault.class);
     for (Fault fault : Fault.values()) {
-      if (random.nextBoolean()) {
+      if (isMild ? fault.isMild() && random.nextInt(4) > 0 : random.nextBoolean()) {
         faults.add(fault);
       }
     }
     int ids = random.nextInt(160, 320);
     boolean isPrivate = hasLeaves || random.nextBoolean();
     int hubs = isPrivate ? random.nextInt(3) : 0;
-    if (isPrivate && random.nextBoolean()) {
-      faults.removeIf(Fault::destroysEvidence);
-    }
     Set<Mode> modes = EnumSet.noneOf(Mode.class);
     for (Mode mode : Mode.values()) {
       boolean isOn =
@@ -81,6 +82,10 @@ record Scenario(
             case DEFAULT_AGES -> !modes.contains(Mode.FULL_PAGES) && random.nextInt(3) == 0;
             case LEAVES -> hasLeaves;
             case SOLE_HUB -> hasLeaves && random.nextBoolean();
+            case MILD -> isMild;
+            case VALIDATORS -> hasValidators(seed);
+            case LONG_MEMORY ->
+                isMild && (modes.contains(Mode.FULL_PAGES) || random.nextInt(3) > 0);
           };
       if (isOn) {
         modes.add(mode);
@@ -89,6 +94,9 @@ record Scenario(
     if (modes.contains(Mode.SOLE_HUB)) {
       // Only a real member list tells a hub that it is the only one.
       modes.add(Mode.MEMBERSHIP_CHANGES);
+    }
+    if (isMild && !modes.contains(Mode.LONG_MEMORY)) {
+      faults.remove(Fault.OVERRUN);
     }
     Duration cacheTtl = Duration.ofSeconds(random.nextInt(60, 120));
     Duration ownAge = cacheTtl.multipliedBy(random.nextInt(2, 6));
@@ -112,6 +120,14 @@ record Scenario(
         random.nextInt(3),
         modes,
         chosen.orElse(faults));
+  }
+
+  static boolean isMild(long seed) {
+    return seed % 2 != 0;
+  }
+
+  static boolean hasValidators(long seed) {
+    return Math.floorMod(seed, 7) < 3;
   }
 
   /** A network without random faults, in which nodes remember 240 IDs and keep 120 bodies. */
@@ -181,6 +197,15 @@ record Scenario(
     return modes.contains(mode);
   }
 
+  /** Whether the workload waits before any node lags by a tenth of its memory. */
+  boolean isPaced() {
+    return has(Mode.MILD) && !has(Mode.LONG_MEMORY);
+  }
+
+  boolean validates(Node node) {
+    return has(Mode.VALIDATORS) && !node.isLeaf && node.index != 1 && node.index != 3;
+  }
+
   boolean isMetered(Node node) {
     return has(Mode.METERED_LINE) && node.index == 2;
   }
@@ -208,6 +233,7 @@ record Scenario(
               it.port = node.address.port();
               it.localListeners = false;
               it.bootstrap = bootstrap;
+              it.gossip = it.gossip.withValidates(validates(node));
               it.membership = it.membership.withMetered(isMetered(node)).withIsLeaf(node.isLeaf);
               if (has(Mode.ABOVE_MESH_LIMIT)) {
                 it.link =
@@ -228,8 +254,8 @@ record Scenario(
               .withArchive(node.isArchive)
               .withHistory(node.wantsHistory)
               .withOwnAge(ownAge.multipliedBy(node.retentionFactor))
-              .withOwnCount(idsOf(node) / 2)
-              .withOthersCount(idsOf(node) / 2);
+              .withOwnCount(bodiesOf(node))
+              .withOthersCount(bodiesOf(node));
       it.gossip =
           it.gossip
               .withSeenCapacity(idsInMemory())
@@ -263,13 +289,21 @@ record Scenario(
     });
   }
 
-  /** The number of IDs that a node remembers. It keeps half as many bodies of each kind. */
+  /** The number of IDs that a node remembers. */
   int idsOf(Node node) {
     return rememberedIds() * node.retentionFactor;
   }
 
+  /** The number of bodies of each kind that it keeps. */
+  private int bodiesOf(Node node) {
+    return (has(Mode.FULL_PAGES) ? IDS_FOR_FULL_PAGES : ids) * node.retentionFactor / 2;
+  }
+
   private int rememberedIds() {
-    return has(Mode.FULL_PAGES) ? IDS_FOR_FULL_PAGES : ids;
+    if (has(Mode.FULL_PAGES)) {
+      return IDS_FOR_FULL_PAGES;
+    }
+    return has(Mode.LONG_MEMORY) ? ids * LONG_MEMORY_FACTOR : ids;
   }
 
   /**
@@ -278,11 +312,6 @@ record Scenario(
    */
   private int pagesPerRequest() {
     return has(Mode.FULL_PAGES) ? LogQuery.MAX_PAGES : 1 + (ids + 1) % 3;
-  }
-
-  /** The most records that a page of a node's log lists. */
-  int pageRecords() {
-    return Math.min(HistoryPage.MAX, 2 * idsInMemory() / 10 / pagesPerRequest());
   }
 
   /**

@@ -66,6 +66,11 @@ final class Script {
             }));
   }
 
+  /** A script is judged like a mild life, apart from what it names here. */
+  void tolerate(Leniency... leniencies) {
+    world.transcript.tolerate(leniencies);
+  }
+
   /** Starts a node. The first ones are the scenario's hubs. */
   Node start() {
     return start(world.add(false, 1));
@@ -333,7 +338,7 @@ final class Script {
     }
   }
 
-  /** Requires that a node has delivered nothing twice, even where the ledger would excuse it. */
+  /** Requires that a node has delivered nothing twice, even after damage or a crash. */
   void expectNoRepeat(Node node) {
     for (NodeHistory.Entry entry : node.history.standing()) {
       if (entry.isRepeat) {

@@ -25,6 +25,7 @@ enum Situation {
   /** The message had left the leaf's outbox, and no member had it any more. */
   LEAF_SUPPLIES_WHAT_A_LOST_HUB_HAD,
   LEAF_SUPPLIES_WHAT_A_RESTORED_HUB_HAD,
+  LEAF_SUPPLIES_A_MESSAGE_OF_A_MEMBER,
   LOST_HUB_REMOVED,
   SOLE_HUB_MAKES_ROOM_IN_ITS_OUTBOX,
   /** The disk was low for longer than a leaf waits before it looks for a better hub. */
@@ -33,6 +34,7 @@ enum Situation {
   LARGE_BODY_FROM_A_PEER,
   LARGE_MESSAGE_OVERTAKEN,
   MESSAGE_GIVEN_UP_BY_A_MEMBER,
+  MESSAGE_SET_ASIDE,
   MESSAGE_AFTER_DAMAGE,
   MESSAGE_AFTER_A_RESTORE_OR_ROLLBACK,
   MEMBER_JOINED,
@@ -46,7 +48,12 @@ enum Situation {
   POWER_CUT_TAKES_A_RENAME,
   HINT_FROM_THE_INDEX,
   HINT_FROM_THE_OUTBOX,
+  FORGERY_FROM_A_PEER,
+  VALIDATOR_ABSENT,
   FULL_OUTBOX,
+  TOO_FEW_COPIES,
+  /** A node has warned in a life in which every warning needs a cause. */
+  LOSS_IN_A_MILD_LIFE,
   READER_BEYOND_THE_RETENTION,
   LOSS_REPORTED
 }

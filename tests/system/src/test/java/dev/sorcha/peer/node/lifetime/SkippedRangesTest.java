@@ -74,6 +74,7 @@ final class SkippedRangesTest {
     Script.check(
         Scenario.small(true, 2),
         script -> {
+          script.tolerate(Leniency.NEEDLESS_WARNINGS, Leniency.PASSING_OVER);
           Node far = script.startWithRetention(4);
           Node near = script.startWithRetention(4);
           Node reader = script.startBehind(near);

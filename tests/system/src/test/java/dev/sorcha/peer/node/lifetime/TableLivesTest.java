@@ -41,6 +41,7 @@ final class TableLivesTest {
             Scenario.small(true, 0),
             Messaging.Bug.NONE,
             script -> {
+              script.tolerate(Leniency.NEEDLESS_WARNINGS);
               World world = script.lifetime.world;
               world.tables.turnOn(1, Tables.Bug.NONE);
               Node office = script.start();

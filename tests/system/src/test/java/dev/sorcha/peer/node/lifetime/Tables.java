@@ -197,7 +197,7 @@ final class Tables {
   }
 
   /** One step of a drawn life. */
-  void tick() {
+  void tick(boolean mayWrite) {
     if (!isOn) {
       return;
     }
@@ -206,7 +206,7 @@ final class Tables {
       world.running().forEach(run -> schedule(run, serviceOf(run)));
     }
     for (NodeRun run : world.running()) {
-      if (random.nextInt(TICKS_PER_WRITE) > 0) {
+      if (!mayWrite || random.nextInt(TICKS_PER_WRITE) > 0) {
         continue;
       }
       TableCheck.Request last = failed.get(run.node);

@@ -50,6 +50,7 @@ final class TopicApplication {
 
   private final boolean isNamed;
   private final ReaderFilter filter;
+  private final Gate gate;
 
   /** The newest message of each series that the node's present process has delivered in order. */
   private final Map<Messaging.Series, Messaging.Sent> newest = new HashMap<>();
@@ -65,6 +66,10 @@ final class TopicApplication {
     this.node = node;
     this.isNamed = isNamed;
     this.filter = filter;
+    this.gate =
+        isNamed && !messaging.isScripted() && world.random.nextBoolean()
+            ? Gate.DEFAULT
+            : EVERY_MESSAGE;
     this.record = new ReaderRecord(world, node, filter, toString());
   }
 
@@ -106,6 +111,7 @@ final class TopicApplication {
     try {
       try {
         read(
+            run,
             reader,
             new Subscriptions(run.backend, log, subscribers, live),
             new Acknowledgements(run.backend, subscribers, live));
@@ -120,7 +126,10 @@ final class TopicApplication {
   }
 
   private void read(
-      MessageReader reader, Subscriptions subscriptions, Acknowledgements acknowledgements)
+      NodeRun run,
+      MessageReader reader,
+      Subscriptions subscriptions,
+      Acknowledgements acknowledgements)
       throws InterruptedException {
     var query =
         new MessageQuery(
@@ -128,10 +137,11 @@ final class TopicApplication {
                 new StartPoint.After(isNamed ? 0 : cursor, ""),
                 Optional.of(NAME).filter(_ -> isNamed),
                 Optional.empty())
-            .through(EVERY_MESSAGE);
+            .through(gate);
     try (Feed feed = subscriptions.read(ShareOwner.EMBEDDED, reader, query).feed();
         MessageOpener opener = reader.opener()) {
       List<Delivered> rows = feed.next(Duration.ofNanos(1));
+      GateCheck gateCheck = new GateCheck(world, run, NAME);
       for (Delivered row : rows) {
         if (isNamed && messaging.indexOf(node).repeatsAcknowledged(row.sequence())) {
           world.transcript.violated(
@@ -140,7 +150,12 @@ final class TopicApplication {
               this,
               row.sequence());
         }
-        OpenedMessage message = opener.next(feed, row).orElseThrow();
+        Optional<OpenedMessage> delivered = opener.next(feed, row);
+        // The record counts a message that is set aside as received.
+        OpenedMessage message = delivered.or(() -> opener.open(row, 0)).orElseThrow();
+        if (gate.equals(Gate.DEFAULT)) {
+          gateCheck.onOpened(message, delivered.isPresent());
+        }
         if (!messaging.sabotage.withholds(message)) {
           check(message);
         }
@@ -150,6 +165,7 @@ final class TopicApplication {
         }
       }
       feed.pendingGap().ifPresent(record::onGap);
+      gateCheck.finish(feed);
       if (isNamed) {
         record.onSubscribed();
       }

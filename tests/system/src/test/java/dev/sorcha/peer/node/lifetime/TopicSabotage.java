@@ -80,21 +80,23 @@ final class TopicSabotage {
 
   /** Changes what the indexer has just written, before any reader or check sees it. */
   void afterIndexing(NodeRun run) {
-    if (bug == Messaging.Bug.HUB_TAKES_LEAVES_FOR_UP_TO_DATE) {
-      run.topics
-          .leaves()
-          .setCursors(
-              world.nodes.stream()
-                  .filter(it -> it.isLeaf)
-                  .collect(Collectors.toMap(it -> it.id, _ -> run.topics.lastPosition())));
-    } else if (bug == Messaging.Bug.SUBSCRIBERS_HOLD_NOTHING) {
-      run.store.holdForTopics(Long.MAX_VALUE);
-    } else if (bug == Messaging.Bug.DISCARDS_AS_PRUNED || bug == Messaging.Bug.INVENTS_GAPS) {
-      try {
-        changeNewEntries(run);
-      } catch (StoreException e) {
-        throw new IllegalStateException(e);
+    switch (bug) {
+      case HUB_TAKES_LEAVES_FOR_UP_TO_DATE ->
+          run.topics
+              .leaves()
+              .setCursors(
+                  world.nodes.stream()
+                      .filter(it -> it.isLeaf)
+                      .collect(Collectors.toMap(it -> it.id, _ -> run.topics.lastPosition())));
+      case SUBSCRIBERS_HOLD_NOTHING -> run.store.holdForTopics(Long.MAX_VALUE);
+      case DISCARDS_AS_PRUNED, INVENTS_GAPS -> {
+        try {
+          changeNewEntries(run);
+        } catch (StoreException e) {
+          throw new IllegalStateException(e);
+        }
       }
+      default -> {}
     }
   }
 

@@ -28,6 +28,9 @@ final class Tracked {
 
   int submissions;
 
+  /** Whether validators reject it. No node is owed it. */
+  boolean isForged;
+
   /** Its topic, if it is a genuine envelope. */
   Optional<String> topic = Optional.empty();
 
@@ -36,15 +39,6 @@ final class Tracked {
 
   /** The nodes that have reported custody since they were last given it. */
   final Set<Node> releasedAt = new HashSet<>();
-
-  /** The number of transactions in the ledger when it was last seen in an outbox. */
-  int lastPendingAt;
-
-  /** When an outbox last released it. */
-  long leftOutboxAt = -1;
-
-  /** When a fault last put it back into an outbox. */
-  long returnedToOutboxAt = -1;
 
   /** When a peer last acknowledged it, by the node that was told and then by that peer. */
   final Map<Node, Map<PeerId, Long>> acknowledgements = new HashMap<>();

@@ -13,10 +13,12 @@ import java.util.Set;
 final class Transcript {
   final Excuses excuses = new Excuses();
 
+  private final Set<Leniency> tolerated = EnumSet.noneOf(Leniency.class);
   private final Simulation simulation;
   private final List<String> lines = new ArrayList<>();
   private final Map<Promise, String> broken = new EnumMap<>(Promise.class);
   private final Set<Situation> reached = EnumSet.noneOf(Situation.class);
+  private Rates rates = Rates.NONE;
 
   Transcript(Simulation simulation) {
     this.simulation = simulation;
@@ -33,6 +35,38 @@ final class Transcript {
     if (broken.putIfAbsent(promise, stamped(format, values).strip()) == null) {
       note("BROKEN %s: %s", promise, format.formatted(values));
     }
+  }
+
+  void tolerate(Leniency... leniencies) {
+    tolerated.addAll(List.of(leniencies));
+  }
+
+  boolean tolerates(Leniency leniency) {
+    return tolerated.contains(leniency);
+  }
+
+  /** Records a warning that has no cause. */
+  @FormatMethod
+  void warnedNeedlessly(String format, Object... values) {
+    count(new Rates(0, 1, 0));
+    violatedUnless(Leniency.NEEDLESS_WARNINGS, Promise.GAPS_HAVE_A_CAUSE, format, values);
+  }
+
+  @FormatMethod
+  void violatedUnless(Leniency leniency, Promise promise, String format, Object... values) {
+    if (tolerates(leniency)) {
+      note("tolerated: %s", format.formatted(values));
+    } else {
+      violated(promise, format, values);
+    }
+  }
+
+  void count(Rates more) {
+    rates = rates.plus(more);
+  }
+
+  Rates rates() {
+    return rates;
   }
 
   @FormatMethod

@@ -4,7 +4,6 @@ import dev.sorcha.peer.api.service.publishing.CopyWait;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Transaction;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,13 @@ import java.util.function.Consumer;
 
 /** The applications that submit transactions, and the operator who imports them. */
 final class Workload {
-  private static final Duration COPY_WAIT = Duration.ofSeconds(3);
+  private static final int WAIT_SECONDS = 3;
+  private static final List<CopyWait> COPY_WAITS =
+      List.of(
+          CopyWait.ofCustody(WAIT_SECONDS),
+          CopyWait.ofCopies(2, WAIT_SECONDS),
+          CopyWait.ofCopies(3, WAIT_SECONDS));
+
   private static final int MAX_IMPORTED = 20;
 
   private final World world;
@@ -56,6 +61,14 @@ final class Workload {
     submit(run, tracked, false);
   }
 
+  /** Submits a forgery, which is sometimes large if the life has large bodies. */
+  void submitForgery(NodeRun run) {
+    boolean isLarge = world.scenario.has(Mode.LARGE_BODIES) && world.random.nextInt(16) == 0;
+    Tracked tracked = create(isLarge ? Frame.MAX_WHOLE + 1 : Scenario.MAX_BODY_BYTES / 2);
+    tracked.isForged = true;
+    submit(run, tracked, world.random.nextBoolean());
+  }
+
   private Tracked create(int size) {
     byte[] bytes = new byte[size];
     world.random.nextBytes(bytes);
@@ -90,14 +103,15 @@ final class Workload {
     CompletableFuture<Report.OfSubmission> answer;
     if (waitsForCopies && transaction.size() <= Frame.MAX_WHOLE) {
       answer = run.submitter.submitUrgently(transaction, "");
+      CopyWait wait = world.pick(COPY_WAITS);
       when(
-          run.submitter.copies(
-              tracked.id(), new CopyWait(world.random.nextInt(2, 4), false, COPY_WAIT), ""),
-          copies -> ledger.copiesReported(run.node, tracked, copies));
+          run.submitter.copies(tracked.id(), wait, ""),
+          copies -> ledger.copiesReported(run.node, tracked, wait, copies));
     } else {
       answer = run.submitter.submit(transaction, "");
     }
     when(answer, it -> ledger.answered(run.node, tracked, it));
+    when(answer, it -> world.validators.onAnswered(run.node, tracked, it));
     when(answer, it -> world.backlogCheck.onAnswered(run, tracked, it, waitsForCopies));
   }
 
@@ -136,10 +150,8 @@ final class Workload {
     long newestAt = file.stream().mapToLong(it -> it.acceptedAt).max().orElseThrow();
     file.forEach(it -> run.node.history.givenAt.put(it.id(), world.simulation.nanos()));
     // Those that are here already keep their place in the log, so the others may push them out.
-    List<Tracked> lacking = file.stream().filter(it -> !run.node.holds(it.id())).toList();
-    lacking.stream()
-        .filter(it -> run.node.history.latest.containsKey(it.id()))
-        .forEach(it -> run.node.history.reimportedAt.put(it.id(), world.simulation.nanos()));
+    List<Tracked> lacking =
+        file.stream().filter(it -> !run.node.holds(it.id()) && !it.isForged).toList();
     when(
         run.engine.importBatch(
             file.stream().map(it -> it.transaction).toList(),

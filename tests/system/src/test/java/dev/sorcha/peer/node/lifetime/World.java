@@ -3,10 +3,8 @@ package dev.sorcha.peer.node.lifetime;
 import dev.sorcha.peer.core.model.BootstrapNode;
 import dev.sorcha.peer.net.keys.PeerIds;
 import dev.sorcha.peer.store.StoreException;
-import dev.sorcha.peer.store.disk.FileNames;
 import dev.sorcha.peer.support.TestKeys;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +41,7 @@ final class World {
   final Leaves leaves = new Leaves(this);
   final LeafChecks leafChecks = new LeafChecks(this);
   final RecoveryCheck recoveryCheck = new RecoveryCheck(this);
+  final Validators validators = new Validators(this);
   final Tables tables = new Tables(this);
   final boolean hasTopics;
   final Messaging messaging;
@@ -157,11 +156,7 @@ final class World {
       if (hasTopics) {
         messaging.beforeStart(node);
       }
-      boolean hasIndex = Files.exists(node.disk.folder.resolve(FileNames.TOPICS));
       NodeRun run = new NodeRun(node, this);
-      if (!hasIndex) {
-        gapCauses.onStartedWithoutIndex(run);
-      }
       node.run = run;
       node.keys.add(node.id);
       Optional.ofNullable(member).ifPresent(MemberRun::onStarted);
@@ -174,6 +169,14 @@ final class World {
     } catch (StoreException | IOException | RuntimeException e) {
       transcript.violated(Promise.NODES_WORK, "%s does not start: %s", node, e);
     }
+  }
+
+  /** Whether a new node may join now. */
+  boolean hasRoomForANewcomer() {
+    return nodes.size() < Scenario.MAX_NODES
+        && !(scenario.has(Mode.MILD)
+            && nodes.stream()
+                .anyMatch(it -> holdings.copies(it).stream().anyMatch(Holdings.Copy::isPruned)));
   }
 
   /** The nodes that can be dialled. */

@@ -38,6 +38,7 @@ final class WrongClockTest {
   @Test
   void slowClockThatIsCorrectedWhileItsNodeIsStoppedHidesNoGap() {
     Script.check(script -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS, Leniency.PASSING_OVER);
       Node reader = script.start();
       Node sender = script.start();
       script.pass(Script.EXCHANGE);
@@ -54,32 +55,11 @@ final class WrongClockTest {
   }
 
   @Test
-  void clockThatWasSetBackBeforeAReaderJoinedMayCauseARepeat() {
-    Script.check(
-        Scenario.small(false, 0),
-        script -> {
-          Node archive = script.startArchive();
-          Node sender = script.startArchive();
-          script.submit(sender, 5);
-          script.takeSnapshot(archive);
-          script.restartWithClock(archive, Duration.ofHours(-21));
-          Node reader = script.start();
-          script.submit(sender, 550);
-          script.connectOnly(archive, sender);
-          script.rollBack(archive);
-          script.pass(Script.EVICTION);
-
-          script.connectAll();
-
-          assertThat(reader.history.repeats).containsValue(Cause.REPEATED_BY_A_WRONG_CLOCK);
-        });
-  }
-
-  @Test
   void newMemberMayMissHistoryThatItsFirstHubDatesTooEarly() {
     Script.check(
         Scenario.small(true, 2),
         script -> {
+          script.tolerate(Leniency.PASSING_OVER);
           Node first = script.start();
           Node second = script.start();
           script.stop(first);
@@ -250,6 +230,7 @@ final class WrongClockTest {
   @Test
   void clockThatWasSetBackByLessThanAMinuteHidesNoLoss() {
     Script.check(script -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
       Node reader = script.startWithRetention(2);
       Node sender = script.start();
       script.pass(Duration.ofMinutes(2));

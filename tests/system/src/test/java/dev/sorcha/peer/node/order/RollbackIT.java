@@ -89,6 +89,8 @@ final class RollbackIT {
     Path snapshot = snapshot();
     publish("lost 1", "lost 2");
     awaitText(shop, "lost 2");
+    // Only a cursor shows the rollback, and it moves some time after the messages have arrived.
+    awaitReadersOnDisk(shop);
 
     returnTo(snapshot);
 

@@ -38,9 +38,17 @@ import tools.jackson.databind.json.JsonMapper;
  *       {@code origins} and {@code countExcess}. It rejects a payload that begins with "bad" as
  *       "unusable". For others it writes {@code message} with id, topic, data, origin, envelope and
  *       number. Its listener writes {@code gap} with the cause.
+ *   <li>With {@code patient}, that consumer instead retries every one or two seconds, and it hangs
+ *       on "hang". Python uses asyncio if there is also {@code async}. After {@code fix}, and until
+ *       the next {@code connect}, the handler takes every payload.
  *   <li>{@code replace} and {@code update} write {@code values} to the own table of {@code topic}.
  *   <li>{@code watch} follows the table of {@code topic} and {@code origin}, and writes {@code
  *       table} with topic, complete and values.
+ *   <li>{@code validate} starts a validator that writes {@code checked} with the first word, source
+ *       and size of each transaction. It rejects "forged", fails on "garbage", and postpones
+ *       "early" four times.
+ *   <li>{@code submit} submits {@code transactions} at once. Each writes {@code receipt} with its
+ *       index as id, or {@code failure} with id and the validator's reason.
  * </ul>
  */
 final class Driver implements AutoCloseable {
@@ -101,6 +109,10 @@ final class Driver implements AutoCloseable {
     send("subscribe", options, Map.of("topics", topics, "subscriber", own(subscriber)));
   }
 
+  void fix() throws IOException {
+    send("fix", Map.of());
+  }
+
   void replace(String topic, Map<String, byte[]> values) throws IOException {
     send("replace", Map.of("topic", topic, "values", values));
   }
@@ -111,6 +123,14 @@ final class Driver implements AutoCloseable {
 
   void watch(String topic, String origin) throws IOException {
     send("watch", Map.of("topic", topic, "origin", origin));
+  }
+
+  void validate() throws IOException {
+    send("validate", Map.of());
+  }
+
+  void submit(List<byte[]> transactions) throws IOException {
+    send("submit", Map.of("transactions", transactions));
   }
 
   /** Waits until a watch has reported a complete table with exactly these values. */

@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.sorcha.peer.client.FailurePolicy;
+import dev.sorcha.peer.client.Invalid;
 import dev.sorcha.peer.client.Message;
 import dev.sorcha.peer.client.OutgoingMessage;
 import dev.sorcha.peer.client.PeerClient;
@@ -10,6 +11,7 @@ import dev.sorcha.peer.client.PeerException;
 import dev.sorcha.peer.client.PublishReceipt;
 import dev.sorcha.peer.client.Topic;
 import dev.sorcha.peer.client.TopicSubscriber;
+import dev.sorcha.peer.client.TryLater;
 import dev.sorcha.peer.client.ValueTable;
 import dev.sorcha.peer.client.Values;
 import dev.sorcha.peer.client.Wait;
@@ -20,9 +22,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,6 +35,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class JavaDriver {
 
   private @Nullable PeerClient client;
+
+  private CompletableFuture<Boolean> fixed = new CompletableFuture<>();
 
   private JavaDriver() {}
 
@@ -43,9 +49,12 @@ final class JavaDriver {
         case "connect" -> driver.connect(Path.of(command.required("dataFolder").asString()));
         case "publish" -> driver.publish(command.required("messages"), command.path("wait"));
         case "subscribe" -> driver.subscribe(command);
+        case "fix" -> driver.fixed.complete(true);
         case "replace" -> driver.replace(command);
         case "update" -> driver.update(command);
         case "watch" -> driver.watch(command);
+        case "validate" -> driver.validate();
+        case "submit" -> driver.submit(command.required("transactions"));
         default -> throw new IllegalArgumentException("unknown command: " + line);
       }
       write(Map.of("event", "done"));
@@ -60,6 +69,7 @@ final class JavaDriver {
     if (client != null) {
       client.close();
     }
+    fixed = new CompletableFuture<>();
     client = PeerClient.builder().dataFolder(dataFolder).patience(Duration.ofMinutes(5)).build();
   }
 
@@ -136,9 +146,12 @@ final class JavaDriver {
     TopicSubscriber subscriber = topic.subscriber(command.required("subscriber").asString());
     (command.path("countExcess").asBoolean(false) ? subscriber.countExcessRejections() : subscriber)
         .startAfter(0)
-        .onFailure(FailurePolicy.rejectAfter(1))
+        .onFailure(
+            command.has("patient")
+                ? FailurePolicy.retryForever().backoff(Duration.ofSeconds(2), Duration.ofSeconds(2))
+                : FailurePolicy.rejectAfter(1))
         .onGap(gap -> write(Map.of("event", "gap", "cause", gap.cause())))
-        .consume(JavaDriver::handle);
+        .consume(this::handle);
   }
 
   private Values ownTable(JsonNode command) {
@@ -166,6 +179,39 @@ final class JavaDriver {
         .watch(JavaDriver::report);
   }
 
+  private void validate() {
+    AtomicInteger postponed = new AtomicInteger();
+    Objects.requireNonNull(client)
+        .validate(transaction -> {
+          String word = new String(transaction.bytes(), UTF_8).split(" ", 2)[0];
+          String source = transaction.source().name().toLowerCase(Locale.ROOT);
+          int size = transaction.bytes().length;
+          write(Map.of("event", "checked", "word", word, "source", source, "size", size));
+          if (word.equals("forged")) {
+            throw new Invalid("bad \"signature\" é");
+          } else if (word.equals("garbage")) {
+            throw new StackOverflowError("unusable");
+          } else if (word.equals("early") && postponed.getAndIncrement() < 4) {
+            throw new TryLater();
+          }
+          return true;
+        });
+  }
+
+  private void submit(JsonNode transactions) {
+    for (int i = 0; i < transactions.size(); i++) {
+      int id = i;
+      var _ =
+          Objects.requireNonNull(client)
+              .submit(transactions.get(id).binaryValue())
+              .whenComplete((receipt, failure) ->
+                  write(
+                      failure instanceof PeerException.InvalidTransaction invalid
+                          ? Map.of("event", "failure", "id", id, "reason", invalid.reason())
+                          : Map.of("event", "receipt", "id", id, "hash", receipt.hash())));
+    }
+  }
+
   private static void report(ValueTable table) {
     write(
         Map.of(
@@ -179,8 +225,11 @@ final class JavaDriver {
             table.values()));
   }
 
-  private static void handle(Message message) throws IOException {
-    if (message.text().startsWith("bad")) {
+  private void handle(Message message) throws IOException {
+    if (message.text().equals("hang")) {
+      fixed.join();
+    }
+    if (message.text().startsWith("bad") && !fixed.isDone()) {
       throw new IOException("unusable");
     }
     write(

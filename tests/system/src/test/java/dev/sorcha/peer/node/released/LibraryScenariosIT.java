@@ -32,9 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * What every {@link Library} must do, against two launched nodes. A scenario that starts a node
@@ -129,6 +131,96 @@ final class LibraryScenariosIT {
     forAll(driver -> driver.subscribe("levels", "levels", Map.of()));
 
     forAll(driver -> assertThat(awaitTexts(driver, 1)).as("%s", driver).containsExactly("later"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JAVA,false", "TYPESCRIPT,false", "PYTHON,false", "PYTHON,true"})
+  void skipRejectsTheMessageOnWhichTheHandlerHangs(Library library, boolean isAsync)
+      throws Exception {
+    Driver driver = driverOf(library);
+    String name = "hanging-" + isAsync;
+    String topic = driver.own(name);
+    publish(hub, topic, List.of("one", "two", "hang", "four"));
+    driver.subscribe(topic, name, Map.of("patient", true, "async", isAsync));
+    try {
+      driver.awaitMessages(2);
+      JsonNode hanging = api.get(hub, "/messages?after=0&topics=" + topic).at("/messages/2/id");
+
+      driver.awaitThat("the third", () -> subscriber(topic).at("/next/id").equals(hanging));
+      assertThat(api.post(hub, "/subscribers/" + topic + "/skip", "{}").path("hash"))
+          .isEqualTo(hanging);
+    } finally {
+      driver.fix();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JAVA,false", "TYPESCRIPT,false", "PYTHON,false", "PYTHON,true"})
+  void discardedRetryIsNotHandled(Library library, boolean isAsync) throws Exception {
+    Driver driver = driverOf(library);
+    String name = "discarding-" + isAsync;
+    String topic = driver.own(name);
+    String path = "/subscribers/" + topic;
+    publish(hub, topic, List.of("bad", "good"));
+    driver.subscribe(topic, name, Map.of("patient", true, "async", isAsync));
+    driver.awaitThat("a failure", () -> subscriber(topic).hasNonNull("failure"));
+    api.post(hub, path + "/skip", "{}");
+    driver.awaitThat("the end", () -> subscriber(topic).path("behind").asInt() == 0);
+    api.post(hub, path + "/rejections/retry", "{\"all\":true}");
+    driver.awaitThat("a failed retry", () -> subscriber(topic).hasNonNull("failure"));
+
+    api.post(hub, path + "/rejections/discard", "{\"all\":true}");
+    driver.awaitThat("a stream", () -> subscriber(topic).path("streaming").asBoolean());
+    driver.fix();
+    publish(hub, topic, List.of("later"));
+
+    assertThat(awaitTexts(driver, 2)).containsExactly("good", "later");
+  }
+
+  /** Each library has a node of its own, because any validator's verdict counts. */
+  @ParameterizedTest
+  @EnumSource
+  void validatorDecidesWhatIsStoredAndOutlastsAKill(Library library) throws Exception {
+    Driver driver = driverOf(library);
+    String settings = "transaction-distribution: {validate: true}\n";
+    Program.Node node =
+        program.startNodeWith(settings, driver.own("validating"), 0, "").awaitReady(1);
+    driver.connect(node);
+    driver.validate();
+    String large = "large " + "x".repeat(3 << 19);
+    List<String> texts = new ArrayList<>(List.of("forged 1", "garbage 1", "early 1", large));
+    // These outnumber the connections of a client, and wait behind the postponed one.
+    IntStream.range(0, 100).forEach(number -> texts.add("valid " + number));
+
+    driver.submit(texts.stream().map(text -> text.getBytes(UTF_8)).toList());
+
+    Map<Integer, JsonNode> outcomes = driver.awaitOutcomes(texts.size());
+    assertThat(driver.events("failure")).hasSize(2);
+    assertThat(Objects.requireNonNull(outcomes.get(0)).path("reason").asString())
+        .isEqualTo("bad \"signature\" é");
+    assertThat(Objects.requireNonNull(outcomes.get(1)).path("reason").asString())
+        .startsWith("the validator failed: ")
+        .endsWith("unusable");
+    assertThat(checks(driver, "forged")).hasSize(1);
+    assertThat(checks(driver, "garbage")).hasSize(3);
+    assertThat(checks(driver, "early")).hasSize(5);
+    assertThat(checks(driver, "large")).containsExactly("submitted " + large.length());
+    assertThat(api.lastSequence(node)).isEqualTo(texts.size() - 2);
+
+    node.run().process().destroyForcibly().onExit().join();
+    node = program.startNodeWith(settings, driver.own("validating"), 0, "").awaitReady(1);
+    api.submit(node, List.of("later".getBytes(UTF_8)));
+    driver.awaitThat("a verdict after the kill", () -> !checks(driver, "later").isEmpty());
+
+    driver.connect(hub);
+    node.run().process().destroyForcibly().onExit().join();
+  }
+
+  private static List<String> checks(Driver driver, String word) {
+    return driver.events("checked").stream()
+        .filter(it -> it.required("word").asString().equals(word))
+        .map(it -> it.required("source").asString() + " " + it.required("size").asInt())
+        .toList();
   }
 
   @ParameterizedTest
@@ -315,13 +407,18 @@ final class LibraryScenariosIT {
     });
   }
 
-  private static int expiredOf(String subscriber) throws Exception {
+  private static int expiredOf(String name) throws Exception {
+    return subscriber(name).path("expired").asInt(0);
+  }
+
+  /** Returns the hub's row of a subscriber, which may be missing. */
+  private static JsonNode subscriber(String name) throws Exception {
     return api.get(hub, "/subscribers")
         .required("subscribers")
         .valueStream()
-        .filter(it -> it.required("name").asString().equals(subscriber))
-        .mapToInt(it -> it.required("expired").asInt())
-        .sum();
+        .filter(it -> it.required("name").asString().equals(name))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 
   private interface Step {

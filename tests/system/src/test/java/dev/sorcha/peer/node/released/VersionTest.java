@@ -45,9 +45,9 @@ final class VersionTest {
           client-typescript/package-lock.json; "sorcha-peer-client",\\s+"version": "(.+)"
           deploy/helm/sorcha-peer/Chart.yaml;  (?m)^(?:version|appVersion): (.+)
           deploy/kubernetes/sorcha-peer.yaml;  (?:/version: "|"sorcha-peer:)(.+)"
-          docs/develop/java.md;                their version is (\\S+)\\.
+          docs/develop/java.md;                <version>(.+)</version>
           docs/operate/backup.md;              sorcha-peer[-_:](\\d+\\.\\d+\\.\\d+(?:-rc\\.\\d+)?)
-          docs/operate/clusters.md;            sorcha-peer[-_:](\\d+\\.\\d+\\.\\d+(?:-rc\\.\\d+)?)
+          docs/operate/deploy.md;              sorcha-peer[-_:](\\d+\\.\\d+\\.\\d+(?:-rc\\.\\d+)?)
           docs/start/install.md;               sorcha-peer[-_:](\\d+\\.\\d+\\.\\d+(?:-rc\\.\\d+)?)
           examples/README.md;                  sorcha-peer-client-(\\S+)\\.tgz
           examples/nodejs/package.json;        "sorcha-peer-client": "(.+)"

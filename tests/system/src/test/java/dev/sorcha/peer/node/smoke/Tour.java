@@ -135,6 +135,9 @@ final class Tour implements AutoCloseable {
         0 dead --output json
         0 dead show $DEAD --output json
         0 dead export
+        4 rescue all.sorcha
+        6 invalid
+        6 invalid retry
         0 dead retry --all --dry-run --output json
         0 subscribers --output json
         0 subscribers resume audit
@@ -187,6 +190,10 @@ final class Tour implements AutoCloseable {
         200 POST   /api/v1/subscribers/audit/release         {"sequences":[5]}
         200 POST   /api/v1/subscribers/billing/verdicts      {"hash":"$HASH","accepted":true}
         200 POST   /api/v1/subscribers/billing/resume
+        409 POST   /api/v1/validation
+        409 GET    /api/v1/validation/$UNKNOWN
+        409 GET    /api/v1/invalid
+        409 POST   /api/v1/invalid/retry
         200 GET    /api/v1/queue
         200 GET    /api/v1/dead-letters
         200 GET    /api/v1/dead-letters/export

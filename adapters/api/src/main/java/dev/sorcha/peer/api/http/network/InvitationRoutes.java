@@ -7,6 +7,7 @@ import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.JsonBody;
 import dev.sorcha.peer.api.model.InvitationJson;
+import dev.sorcha.peer.api.model.Notices;
 import dev.sorcha.peer.api.service.admin.Admin;
 import dev.sorcha.peer.base.facts.InvitationStatus;
 import dev.sorcha.peer.base.facts.Member;
@@ -14,6 +15,7 @@ import dev.sorcha.peer.core.model.PeerAddress;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Routes that list, make and withdraw the invitations of a private network. */
@@ -66,18 +68,25 @@ public final class InvitationRoutes {
     List<PeerAddress> addresses = NetworkRequests.addresses(asked);
     boolean readOnly = role.equals("read-only");
     Duration valid = Duration.ofSeconds(seconds);
+    List<InvitationJson.Invitation> before = all();
+    List<String> notices = new ArrayList<>();
     if (asked.flag("replace").orElse(false)) {
       if (uses != 1 || asked.text("role").isPresent()) {
         throw bad(
             "replace: it admits one node in the member's role (expected: no uses and no role)");
       }
       var made = orRefuse(() -> admin.network().inviteReplacement(name, valid, addresses, by));
-
+      notices.add(Notices.retiredKeys(made.name()));
+      notices.addAll(
+          Notices.withdrawals(
+              before,
+              all(),
+              "because the old machine may know it; issue a new one if you need it"));
       HttpListener.json(
           ctx,
           200,
           new InvitationJson.Invited(
-              "invitation/v1", made.name(), made.role(), seconds, made.line(), 1, null));
+              "invitation/v1", made.name(), made.role(), seconds, made.line(), 1, null, notices));
       return;
     }
     Long restoredAt = InvitationJson.Invited.millis(admin.network().recentRestore());
@@ -88,10 +97,19 @@ public final class InvitationRoutes {
                     .network()
                     .inviteLeaves(name, NetworkRequests.rights(asked), uses, valid, addresses, by)
                 : admin.network().invite(name, readOnly, uses, valid, addresses, by));
+    notices.addAll(Notices.withdrawals(before, all(), "because the new one replaces it"));
+    if (restoredAt != null) {
+      notices.add(Notices.RESTORED_AUTHORITY);
+    }
     HttpListener.json(
         ctx,
         200,
-        new InvitationJson.Invited("invitation/v1", name, role, seconds, line, uses, restoredAt));
+        new InvitationJson.Invited(
+            "invitation/v1", name, role, seconds, line, uses, restoredAt, notices));
+  }
+
+  private List<InvitationJson.Invitation> all() {
+    return InvitationJson.Invitation.allOf(admin.network().invitations());
   }
 
   private static int positive(JsonBody body, String member, long byDefault, long max) {
@@ -108,8 +126,7 @@ public final class InvitationRoutes {
   }
 
   private static void respond(Context ctx, List<InvitationStatus> statuses) {
-    List<InvitationJson.Invitation> invitations =
-        statuses.stream().map(InvitationJson.Invitation::of).toList();
+    List<InvitationJson.Invitation> invitations = InvitationJson.Invitation.allOf(statuses);
     HttpListener.json(ctx, 200, new InvitationJson.Invitations("invitations/v1", invitations));
   }
 }

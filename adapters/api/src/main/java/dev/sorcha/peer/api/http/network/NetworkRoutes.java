@@ -6,7 +6,9 @@ import static dev.sorcha.peer.api.http.network.NetworkRequests.orRefuse;
 import dev.sorcha.peer.api.Services;
 import dev.sorcha.peer.api.httpserver.HttpListener;
 import dev.sorcha.peer.api.httpserver.JsonBody;
+import dev.sorcha.peer.api.model.InvitationJson;
 import dev.sorcha.peer.api.model.NetworkJson;
+import dev.sorcha.peer.api.model.Notices;
 import dev.sorcha.peer.api.model.PeerJson;
 import dev.sorcha.peer.api.service.admin.Admin;
 import dev.sorcha.peer.api.service.admin.NetworkAdmin;
@@ -194,12 +196,18 @@ public final class NetworkRoutes {
               + Removal.MAX_REASON
               + " characters, none of them a control character)");
     }
+    var before = InvitationJson.Invitation.allOf(admin.network().invitations());
     MemberRow removed = orRefuse(() -> admin.network().remove(ctx.pathParam("member"), reason, by));
+    List<String> notices =
+        Notices.withdrawals(
+            before,
+            InvitationJson.Invitation.allOf(admin.network().invitations()),
+            "because the removed member may know it; issue a new one if you need it");
     HttpListener.json(
         ctx,
         200,
         new NetworkJson.Removed(
-            "member-removal/v1", row(removed, signs(List.of()), monitor.names())));
+            "member-removal/v1", row(removed, signs(List.of()), monitor.names()), notices));
   }
 
   public void changeKey(Context ctx) {

@@ -7,6 +7,7 @@ import dev.sorcha.peer.api.service.admin.Admin;
 import dev.sorcha.peer.api.service.admin.ContentCounter;
 import dev.sorcha.peer.api.service.admin.NetworkAdmin;
 import dev.sorcha.peer.api.service.admin.NodeMonitor;
+import dev.sorcha.peer.api.service.values.ValueTables;
 import dev.sorcha.peer.base.facts.Contents;
 import dev.sorcha.peer.base.facts.Member;
 import dev.sorcha.peer.base.facts.MemberRow;
@@ -15,20 +16,27 @@ import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.SharedSummary;
+import dev.sorcha.peer.core.health.ArchiveAgreement;
 import dev.sorcha.peer.core.health.Facts;
+import dev.sorcha.peer.core.health.FindingCode;
 import dev.sorcha.peer.core.health.LeafLags;
 import dev.sorcha.peer.core.health.MemberHealth;
 import dev.sorcha.peer.core.health.MemberProblemCode;
 import dev.sorcha.peer.core.health.NetworkOverview;
 import dev.sorcha.peer.core.health.Severity;
+import dev.sorcha.peer.core.health.SiteVersions;
 import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerNames;
+import dev.sorcha.peer.values.Table;
+import dev.sorcha.peer.values.TableVersions;
 import io.javalin.http.Context;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +51,13 @@ public final class NetworkStatusRoute {
   private final NodeMonitor monitor;
   private final Admin admin;
   private final ContentCounter counter;
+  private final ValueTables tables;
 
   public NetworkStatusRoute(Services services) {
     this.monitor = services.monitor();
     this.admin = services.admin();
     this.counter = services.contents();
+    this.tables = services.tables();
   }
 
   public void show(Context ctx) {
@@ -63,7 +73,7 @@ public final class NetworkStatusRoute {
     PeerNames names = monitor.names();
     NodeStatus status = admin.status();
     Report.Summaries summaries = admin.summaries();
-    NetworkOverview overview =
+    NetworkOverview seen =
         NetworkOverview.of(
             status,
             summaries,
@@ -71,6 +81,10 @@ public final class NetworkStatusRoute {
             leaves.keySet(),
             names,
             NodeClock.PROCESS.instant());
+    boolean isRemoved =
+        monitor.health().findings().stream()
+            .anyMatch(shown -> shown.finding().code() == FindingCode.NETWORK_REMOVED);
+    NetworkOverview overview = isRemoved ? seen.ofRemoved(status.self()) : seen;
     Map<PeerId, Double> shares = new LinkedHashMap<>();
     monitor.unread().forEach(unread -> shares.put(unread.member(), unread.retentionShare()));
     Rows rows =
@@ -92,7 +106,9 @@ public final class NetworkStatusRoute {
             view.name(),
             status.self().hex(),
             summaries.sharing(),
-            overview.headlineAt(status.self()),
+            isRemoved
+                ? "This node was removed from the network"
+                : overview.headlineAt(status.self()),
             overview.attention(),
             overview.groupCount(),
             IntStream.range(0, members.size())
@@ -102,7 +118,51 @@ public final class NetworkStatusRoute {
             overview.links().stream()
                 .map(
                     link -> new NetworkStatusJson.Link(link.from(), link.to(), link.state().word()))
+                .toList(),
+            ArchiveAgreement.of(members)
+                .map(it -> new NetworkStatusJson.Archives(it.state().word(), it.sameThrough()))
+                .orElse(null),
+            tables.ownTables().stream()
+                .map(it -> compare(it, members, status.self(), leaves))
                 .toList()));
+  }
+
+  /** Leaves out the leaves that may not receive the table. */
+  private static NetworkStatusJson.OwnTable compare(
+      Table table, List<MemberHealth> members, PeerId self, Map<PeerId, LeafRights> leaves) {
+    String topic = table.id().topic();
+    NodeSummary.TableVersion own = TableVersions.of(table);
+    Map<SiteVersions.Copy, List<Integer>> alike = new LinkedHashMap<>();
+    for (int i = 0; i < members.size(); i++) {
+      MemberHealth member = members.get(i);
+      LeafRights rights = leaves.get(member.id());
+      if (member.id().equals(self) || (rights != null && !rights.mayReceive(topic))) {
+        continue;
+      }
+      NodeSummary.Tables reported =
+          member
+              .summary()
+              .map(it -> it.shared().summary().tables())
+              .orElse(NodeSummary.Tables.UNKNOWN);
+      int index = i;
+      SiteVersions.of(own, reported, rights != null)
+          .ifPresent(copy -> alike.computeIfAbsent(copy, _ -> new ArrayList<>()).add(index));
+    }
+    return new NetworkStatusJson.OwnTable(
+        topic,
+        table.version(),
+        alike.entrySet().stream()
+            .sorted(Comparator.comparing(it -> it.getKey().state()))
+            .map(it -> sites(it.getKey(), it.getValue()))
+            .toList());
+  }
+
+  private static NetworkStatusJson.Sites sites(SiteVersions.Copy copy, List<Integer> members) {
+    return new NetworkStatusJson.Sites(
+        copy.state().word(),
+        copy.version().map(NodeSummary.TableVersion::version).orElse(null),
+        copy.version().filter(it -> !it.isComplete()).isPresent(),
+        members);
   }
 
   private List<OptionalLong> behind(
@@ -199,7 +259,7 @@ public final class NetworkStatusRoute {
           authority.equals(Optional.of(id)),
           member.state().word(),
           member.severity().map(Severity::word).orElse("ok"),
-          member.problems().stream().map(NetworkStatusRoute::problem).toList(),
+          member.problems().stream().map(it -> problem(it, !admitted.isEmpty())).toList(),
           group,
           member.silence().map(Duration::toMillis).orElse(null),
           readOnly
@@ -215,14 +275,15 @@ public final class NetworkStatusRoute {
     }
   }
 
-  private static NetworkStatusJson.Problem problem(MemberHealth.Problem problem) {
+  private static NetworkStatusJson.Problem problem(
+      MemberHealth.Problem problem, boolean isPrivate) {
     return new NetworkStatusJson.Problem(
         problem.code(),
         problem.severity().word(),
         problem.title(),
         problem.detail(),
         MemberProblemCode.of(problem.code())
-            .map(MemberProblemCode::remedy)
+            .map(code -> isPrivate ? code.remedy() : code.remedyWithoutMemberList())
             .orElse("run 'sorcha-peer health' on that member for the remedy"));
   }
 
@@ -241,7 +302,18 @@ public final class NetworkStatusRoute {
         figures.behind(),
         figures.historyRemaining(),
         summary.stuckSubscribers(),
-        figures.traffic().map(it -> traffic(it, figures.outbox())).orElse(null));
+        figures.traffic().map(it -> traffic(it, figures.outbox())).orElse(null),
+        summary
+            .contents()
+            .map(NodeSummary.ArchiveContents::inventory)
+            .map(it ->
+                new NetworkStatusJson.Inventory(
+                    it.transactions(), HexFormat.of().toHexDigits(it.digest())))
+            .orElse(null),
+        summary.revocations().lists().stream()
+            .map(it ->
+                new NetworkStatusJson.RevocationList(it.issuer(), it.issuedAt().toEpochMilli()))
+            .toList());
   }
 
   private static NetworkStatusJson.Traffic traffic(NodeSummary.Traffic traffic, long outbox) {

@@ -69,11 +69,6 @@ public final class Admin {
     return address.view();
   }
 
-  /** Asks linked peers what they know about a transaction. Takes two seconds at most. */
-  public Report.Traced hops(TxId id) {
-    return backend.call(replyTo -> new Input.TraceAsked(id, replyTo));
-  }
-
   /** Returns the summaries of all nodes that this one has heard of. */
   public Report.Summaries summaries() {
     return backend.call(Input.SummariesAsked::new);
@@ -102,14 +97,28 @@ public final class Admin {
   public int retry(DeadLetterMatch match) {
     monitor.recordAction("dead retry", describe(match));
     Report.Changed changed = backend.call(replyTo -> new Input.RetryAsked(match, replyTo));
-    return changed.count();
+    return countOnDisk(changed);
   }
 
   /** Discards dead letters, and returns their number. */
   public int discard(DeadLetterMatch match) {
     monitor.recordAction("dead discard", describe(match));
     Report.Changed changed = backend.call(replyTo -> new Input.DiscardAsked(match, replyTo));
+    return countOnDisk(changed);
+  }
+
+  private int countOnDisk(Report.Changed changed) {
+    if (changed.count() > 0) {
+      requireWritten(backend.store().deadLettersWritten(), "the database");
+    }
     return changed.count();
+  }
+
+  private void requireWritten(CompletableFuture<Boolean> written, String file) {
+    if (!backend.await(written)) {
+      throw new ApiException(
+          ErrorCode.BUSY, "the change will be lost at a restart: " + file + " cannot be written");
+    }
   }
 
   private static String describe(DeadLetterMatch match) {
@@ -200,6 +209,7 @@ public final class Admin {
       throw new ApiException(
           ErrorCode.NO_SUCH_PEER, "peer " + peer.hex() + " is unknown to this node");
     }
+    requireWritten(backend.store().bansWritten(), "peers.db");
     return peer;
   }
 
@@ -233,10 +243,7 @@ public final class Admin {
   /** Returns after the fsync of the change. */
   private Report.Bans changeBans(Function<ReplyTo<Report.Bans>, Input> change) {
     Report.Bans result = backend.call(change);
-    if (!backend.await(backend.store().bansWritten())) {
-      throw new ApiException(
-          ErrorCode.BUSY, "the change will be lost at a restart: peers.db cannot be written");
-    }
+    requireWritten(backend.store().bansWritten(), "peers.db");
     return result;
   }
 
@@ -251,8 +258,8 @@ public final class Admin {
   }
 
   /** Dismisses a finding, as described at {@link NodeControl#dismiss}. */
-  public Optional<Finding> dismiss(FindingCode code) {
-    Optional<Finding> dismissed = backend.await(Backend.write(control.dismiss(code)));
+  public Optional<Finding> dismiss(FindingCode code, Optional<String> cause) {
+    Optional<Finding> dismissed = backend.await(Backend.write(control.dismiss(code, cause)));
     dismissed.ifPresent(it -> monitor.recordAction("dismiss", code.word() + ": " + it.cause()));
     return dismissed;
   }

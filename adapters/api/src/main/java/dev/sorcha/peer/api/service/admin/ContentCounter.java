@@ -12,6 +12,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.topics.Topics;
 import dev.sorcha.peer.topics.index.EnvelopeCount;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +101,7 @@ public final class ContentCounter {
         contents.put(unread.member(), count.among(unread.transactions()));
       }
     });
-    return contents;
+    return Collections.unmodifiableMap(contents);
   }
 
   private <T> Optional<T> attempt(Supplier<CompletableFuture<T>> count) {

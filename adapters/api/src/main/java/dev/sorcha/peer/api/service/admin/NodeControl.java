@@ -1,5 +1,6 @@
 package dev.sorcha.peer.api.service.admin;
 
+import dev.sorcha.peer.api.service.validation.Validation;
 import dev.sorcha.peer.base.facts.Reloaded;
 import dev.sorcha.peer.base.lifecycle.StopSignal;
 import dev.sorcha.peer.core.boundary.Report;
@@ -23,9 +24,10 @@ public interface NodeControl {
    * Ends one of the {@link FindingCode#dismissible} findings until the next loss. Completes after
    * the fsync.
    *
+   * @param cause if present, the finding must still have it
    * @return the finding; empty if the node did not have it
    */
-  CompletableFuture<Optional<Finding>> dismiss(FindingCode code);
+  CompletableFuture<Optional<Finding>> dismiss(FindingCode code, Optional<String> cause);
 
   LogLevel logLevel();
 
@@ -36,6 +38,9 @@ public interface NodeControl {
   StopSignal stopSignal();
 
   NetworkAdmin network();
+
+  /** Empty unless the node validates. */
+  Optional<Validation> validation();
 
   /**
    * Stores transactions from a file, one batch at a time. Completes after the fsync.

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.api.service.admin;
 
+import dev.sorcha.peer.core.boundary.NodeStatus;
 import dev.sorcha.peer.core.boundary.NodeStatus.PeerView;
 import java.time.Instant;
 import java.util.Arrays;
@@ -11,7 +12,7 @@ import java.util.Optional;
 public enum PeerState {
   /** The peer is linked or answered its last check. */
   ONLINE,
-  /** The peer did not answer its last check or dial. */
+  /** The peer did not answer its last check or dial, or is too old for a link. */
   FAILING,
   /** The node has not tried the peer's reported address since its start. */
   UNVERIFIED;
@@ -25,7 +26,7 @@ public enum PeerState {
     if (peer.reachable()) {
       return ONLINE;
     }
-    if (peer.failures() > 0) {
+    if (peer.failures() > 0 || peer.presence() == NodeStatus.Presence.REFUSED) {
       return FAILING;
     }
     return peer.reachedAt().filter(at -> !at.isBefore(startedAt)).isPresent() ? ONLINE : UNVERIFIED;

@@ -33,17 +33,26 @@ public final class TopicWaits {
     return backend.await(Backend.write(topics.waiting(selection, max)));
   }
 
+  /** Returns a sequence that covers all envelopes that have been listed. */
+  public long through() {
+    return backend.store().lastSequence();
+  }
+
   /**
    * Gives up what the selected streams lack, and returns the number of messages that this frees.
+   * Returns after the fsync.
    *
    * @param origin a member's name, its ID or the start of that; empty for all origins
+   * @param through an earlier result of {@link #through}, which leaves later waits as they are
    */
-  public long release(MessageSelection selection, Optional<String> origin) {
+  public long release(MessageSelection selection, Optional<String> origin, long through) {
     Optional<PeerId> id = origin.map(text -> resolve(text, selection));
-    long messages = backend.await(Backend.write(topics.release(selection, id)));
+    long messages = backend.await(Backend.write(topics.release(selection, id, through)));
     monitor.recordAction(
         "release-messages",
         messages + id.map(it -> " of " + it.hex()).orElse("") + " in " + selection.topics());
+    // No position is this high, so this waits for the next save.
+    backend.await(Backend.write(backend.await(topics.index()).saved(Long.MAX_VALUE)));
     return messages;
   }
 

@@ -6,6 +6,7 @@ import dev.sorcha.peer.api.service.Backend;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
+import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.PeerId;
@@ -13,6 +14,7 @@ import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.topics.publishing.PublishResult;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -152,21 +154,37 @@ public final class Submitter {
    */
   public CompletableFuture<Report.Batch> submitBatch(
       List<byte[]> bodies, SubmissionSource source, CopyWait wait, boolean waitsForRoom) {
+    List<Transaction> transactions = traced(bodies, source);
+    return backend.ask(
+        replyTo -> batch(transactions, source, wait, waitsForRoom, Optional.empty(), replyTo));
+  }
+
+  private List<Transaction> traced(List<byte[]> bodies, SubmissionSource source) {
     List<Transaction> transactions = new ArrayList<>(bodies.size());
     for (byte[] bytes : bodies) {
       Transaction transaction = Transaction.owning(bytes);
       trace(transaction.id(), source);
       transactions.add(transaction);
     }
-    return backend.ask(replyTo ->
-        new Input.SubmittedBatch(
-            transactions,
-            source.application(),
-            wait.copies(),
-            wait.strict(),
-            wait.atMost(),
-            waitsForRoom,
-            replyTo));
+    return transactions;
+  }
+
+  private static Input batch(
+      List<Transaction> transactions,
+      SubmissionSource source,
+      CopyWait wait,
+      boolean waitsForRoom,
+      Optional<ReplyTo<Report.BatchStored>> storedReplyTo,
+      ReplyTo<Report.Batch> replyTo) {
+    return new Input.SubmittedBatch(
+        transactions,
+        source.application(),
+        wait.copies(),
+        wait.strict(),
+        wait.atMost(),
+        waitsForRoom,
+        storedReplyTo,
+        replyTo);
   }
 
   /** Waits for the response to a batch. */
@@ -201,18 +219,36 @@ public final class Submitter {
             : Optional.of(nodesOf(batch.copies().get(index))));
   }
 
-  /** Submits bodies of up to 1 MiB together, and passes on their outcomes in the same order. */
+  /**
+   * Submits bodies of up to 1 MiB together, and passes on their outcomes in the same order.
+   *
+   * @param onStored runs on this thread before a wait for copies, unless a body may be accepted
+   *     later. Further submissions then cannot overtake these
+   */
   public void submitAll(
       List<byte[]> bodies,
       SubmissionSource source,
       CopyWait wait,
+      Runnable onStored,
       Consumer<SubmitResult> onAccepted,
       Consumer<ApiException> onError) {
+    int count = bodies.size();
+    List<Transaction> transactions = traced(bodies, source);
+    CompletableFuture<Boolean> isSettled = new CompletableFuture<>();
+    CompletableFuture<Report.Batch> pending =
+        backend.<Report.BatchStored, Report.Batch>ask(
+            (early, last) -> batch(transactions, source, wait, false, Optional.of(early), last),
+            stored ->
+                isSettled.complete(stored.refusals().stream().noneMatch(Submitter::isTemporary)));
+    var _ = pending.whenComplete((_, _) -> isSettled.complete(false));
     Report.Batch batch;
     try {
-      batch = awaitBatch(submitBatch(bodies, source, wait, false), wait);
+      if (backend.await(isSettled) && !pending.isDone()) {
+        onStored.run();
+      }
+      batch = awaitBatch(pending, wait);
     } catch (ApiException error) {
-      bodies.forEach(_ -> onError.accept(error));
+      Collections.nCopies(count, error).forEach(onError);
       return;
     }
     for (int i = 0; i < batch.outcomes().size(); i++) {
@@ -221,6 +257,10 @@ public final class Submitter {
         case Report.Refused refused -> onError.accept(errorOf(refused));
       }
     }
+  }
+
+  private static boolean isTemporary(Report.Refusal refusal) {
+    return ErrorCode.of(refusal).retryAfterSeconds() > 0;
   }
 
   Report.Accepted awaitAccepted(CompletableFuture<Report.OfSubmission> outcome) {
@@ -289,7 +329,11 @@ public final class Submitter {
         && !Backend.read(() -> backend.store().isKnown(id))) {
       throw ApiException.notFound(id);
     }
-    return status;
+    // The outbox knows every dead letter, but forgets the discarded ones.
+    return status.stage() == Report.Stage.NOT_OURS
+            && Backend.read(() -> backend.store().publications().isDeadOrDiscarded(id))
+        ? status.at(Report.Stage.DISCARDED)
+        : status;
   }
 
   /** Counts a submission above the size limit, and returns its error. */

@@ -33,15 +33,20 @@ public final class BodyPrefetcher {
    * @param index of the row; never lower than before
    */
   public Optional<Transaction> of(int index) {
+    return stored(index).or(() -> reader.recover(rows.get(index).id()));
+  }
+
+  /** Like {@link #of}, but only from this node's disk. */
+  public Optional<Transaction> stored(int index) {
     TxId id = rows.get(index).id();
     if (rows.get(index).sizeBytes() > Frame.MAX_WHOLE) {
-      return reader.findStored(id).or(() -> reader.recover(id));
+      return reader.findStored(id);
     }
     if (index >= read) {
       bodies.clear();
       read(index);
     }
-    return Optional.ofNullable(bodies.remove(id)).or(() -> reader.recover(id));
+    return Optional.ofNullable(bodies.get(id));
   }
 
   private void read(int from) {

@@ -28,6 +28,9 @@ public final class DeliveryFeed implements CursorFeed {
   /** The limit on rows per batch, which bounds the memory of a slow reader. */
   public static final int MAX_ROWS = 256;
 
+  /** The same for a reader that asks for more, such as one with a large window. */
+  private static final int MAX_ASKED_ROWS = 1_024;
+
   /**
    * How a feed treats pruned transactions.
    *
@@ -85,7 +88,7 @@ public final class DeliveryFeed implements CursorFeed {
       acceptedGap = missing.gap().through();
     }
     requireAssigned();
-    long first = reader.firstSequence();
+    long first = reader.completeFrom();
     if (cursor + 1 < first) {
       pruned = Optional.of(reader.gaps().before(cursor, first));
     }
@@ -105,7 +108,7 @@ public final class DeliveryFeed implements CursorFeed {
   public List<Delivered> next(Duration timeout, int max) throws InterruptedException {
     DeliveryReader.Batch batch;
     try {
-      batch = read(timeout, max);
+      batch = read(timeout, Math.min(max, MAX_ASKED_ROWS));
     } catch (GapException missing) {
       throw tooOld(cursor, missing.gap());
     } catch (StoreException failure) {

@@ -68,6 +68,11 @@ public final class DeliveryReader {
     return store.firstSequence();
   }
 
+  /** See {@link TransactionStore#completeFrom}. */
+  public long completeFrom() {
+    return store.completeFrom();
+  }
+
   /** Returns the highest cursor that this node can have given out, perhaps before a power loss. */
   public long maxAssignedSequence() {
     return store.maxAssignedSequence();
@@ -210,7 +215,7 @@ public final class DeliveryReader {
   }
 
   void requireUnpruned(long cursor, long acceptedGap) throws GapException {
-    long first = store.firstSequence();
+    long first = store.completeFrom();
     if (Math.max(cursor, acceptedGap) + 1 < first) {
       throw new GapException(store.gaps().before(cursor, first));
     }
@@ -222,7 +227,7 @@ public final class DeliveryReader {
    * @param prunedThrough the sequence up to which rows with pruned bodies are included
    */
   public List<Delivered> list(long cursor, long prunedThrough, int max) {
-    return Backend.read(() -> store.deliveriesAfter(cursor, prunedThrough, max)).stream()
+    return Backend.read(() -> store.storedAfter(cursor, prunedThrough, max)).stream()
         .map(row -> Delivered.of(row, Optional.empty()))
         .toList();
   }
@@ -301,6 +306,17 @@ public final class DeliveryReader {
    */
   public record Parts(int sizeBytes, int count, IntFunction<byte[]> part) {
 
+    /** Divides a body that is in memory. */
+    public static Parts of(byte[] body) {
+      return new Parts(
+          body.length,
+          Chunk.countOf(body.length),
+          index -> {
+            int from = index * Chunk.SIZE;
+            return Arrays.copyOfRange(body, from, from + Chunk.sizeAt(index, body.length));
+          });
+    }
+
     /** Reads the body up to a number of bytes. */
     public byte[] first(int maxBytes) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.min(maxBytes, sizeBytes));
@@ -333,14 +349,7 @@ public final class DeliveryReader {
     if (stored.isPresent()) {
       return stored.get();
     }
-    byte[] body = refill(id).orElseThrow(() -> ApiException.notFound(id)).bytes();
-    return new Parts(
-        body.length,
-        Chunk.countOf(body.length),
-        index -> {
-          int from = index * Chunk.SIZE;
-          return Arrays.copyOfRange(body, from, from + Chunk.sizeAt(index, body.length));
-        });
+    return Parts.of(refill(id).orElseThrow(() -> ApiException.notFound(id)).bytes());
   }
 
   /** See {@link TransactionStore#openBody}. */

@@ -34,7 +34,7 @@ public final class LogRows extends RowSource {
 
   @Override
   public long prunedThrough() {
-    return reader.firstSequence() - 1;
+    return reader.completeFrom() - 1;
   }
 
   @Override

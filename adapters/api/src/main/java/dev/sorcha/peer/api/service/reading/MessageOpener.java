@@ -25,13 +25,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the content of rows. It keeps one envelope in memory, and a few small ones after it. An
- * envelope above 1 MiB stays on the disk, so read its payloads before opening the next one. One
- * thread uses it.
+ * Reads the content of rows. It keeps one envelope in memory, or a run of small ones. An envelope
+ * above 1 MiB stays on the disk, so read its payloads before opening the next one. One thread uses
+ * it.
  */
 public final class MessageOpener implements AutoCloseable {
 
-  private static final int MAX_READ_AHEAD_BYTES = 32 << 10;
+  private static final int MAX_READ_AHEAD_BYTES = 512 << 10;
 
   private final DeliveryReader reader;
   private final Topics topics;
@@ -58,9 +58,8 @@ public final class MessageOpener implements AutoCloseable {
 
   /**
    * Announces the rows for the next calls of {@link #next}. It then reads several envelopes at
-   * once, while they are small and follow each other in the log. Each would otherwise cost a search
-   * and a turn of the store's thread, and a reader that has fallen behind on a busy node would stay
-   * behind.
+   * once, while they are small. Each would otherwise cost a turn of the store's thread, and a
+   * reader that has fallen behind on a busy node would stay behind.
    */
   public void readAhead(List<Delivered> rows) {
     unread = rows;
@@ -76,7 +75,7 @@ public final class MessageOpener implements AutoCloseable {
       IndexEntry entry = row.message().orElseThrow();
       if (entry.sequence() != sequence) {
         bytes += entry.sizeBytes();
-        if (taken > 0 && (bytes > MAX_READ_AHEAD_BYTES || entry.sequence() != sequence + 1)) {
+        if (taken > 0 && bytes > MAX_READ_AHEAD_BYTES) {
           break;
         }
         if (bytes <= MAX_READ_AHEAD_BYTES) {

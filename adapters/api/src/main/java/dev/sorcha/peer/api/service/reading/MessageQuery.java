@@ -18,23 +18,15 @@ public record MessageQuery(
     StartPoint start,
     Optional<String> subscriber,
     Optional<SharingTerms> sharing,
-    int window,
+    Window window,
     Gate gate) {
-
-  /**
-   * The default window, which is also the smallest, and the only one for transactions. It is the
-   * most rows that are repeated after a crash (guarantee D6).
-   */
-  public static final int MIN_WINDOW = 256;
-
-  public static final int MAX_WINDOW = 16_384;
 
   public MessageQuery(
       MessageSelection selection,
       StartPoint start,
       Optional<String> subscriber,
       Optional<SharingTerms> sharing) {
-    this(selection, start, subscriber, sharing, MIN_WINDOW, Gate.DEFAULT);
+    this(selection, start, subscriber, sharing, Window.DEFAULT, Gate.DEFAULT);
   }
 
   public MessageQuery through(Gate other) {

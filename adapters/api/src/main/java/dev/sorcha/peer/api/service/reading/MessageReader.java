@@ -21,6 +21,7 @@ import dev.sorcha.peer.topics.order.Origin;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -133,7 +134,7 @@ public final class MessageReader {
       unread = page.unreadThrough();
       checked += found.isEmpty() ? 0 : through - unread;
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   private static List<Delivered> matches(IndexEntry entry, HashPrefix prefix, int max) {

@@ -1,6 +1,7 @@
 package dev.sorcha.peer.api.service.reading;
 
 import com.google.protobuf.ByteString;
+import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.topics.envelope.Envelope;
 import dev.sorcha.peer.topics.envelope.EnvelopeHeader;
@@ -47,6 +48,11 @@ public record OpenedMessage(
   /** Returns this message as part of a row that reports another gap. */
   public OpenedMessage in(Delivered other) {
     return other.gap().equals(row.gap()) ? this : with(other, content, withheld);
+  }
+
+  /** Returns this message with a payload that stays readable after its opener has moved on. */
+  public OpenedMessage loaded() {
+    return entry.sizeBytes() > Frame.MAX_WHOLE ? with(row, content.loaded(), withheld) : this;
   }
 
   OpenedMessage asNotice(Gate.Reason reason) {
@@ -114,14 +120,16 @@ public record OpenedMessage(
   }
 
   /**
-   * Whether it is the next message of the same request, and differs only in its ID, its payload and
-   * its numbers, each of which is one higher.
+   * Whether it is the next message of the same envelope, and differs only in its ID, its payload
+   * and its numbers, each of which is one higher.
    */
   public boolean continues(OpenedMessage previous) {
     return entry.hash().equals(previous.entry.hash())
         && row.sequence() == previous.row.sequence() + 1
         && index == previous.index + 1
-        && requestIndex == previous.requestIndex + 1
+        && application.equals(previous.application)
+        && idempotencyKey.equals(previous.idempotencyKey)
+        && (idempotencyKey.isEmpty() || requestIndex == previous.requestIndex + 1)
         && content.headers().equals(previous.content.headers())
         && expiresAt() == previous.expiresAt()
         && isExpired == previous.isExpired

@@ -3,6 +3,7 @@ package dev.sorcha.peer.api.service.reading;
 import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.HashPrefix;
+import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.topics.envelope.Payload;
 import java.text.Normalizer;
 import java.util.Optional;
@@ -75,7 +76,12 @@ public final class SearchTerm {
     return Result.NO_MATCH;
   }
 
-  private boolean isIn(String text) {
+  /** Whether a hash begins with the term. */
+  boolean names(TxId id) {
+    return prefix.filter(it -> it.matches(id)).isPresent();
+  }
+
+  public boolean isIn(String text) {
     return fold(text).contains(folded);
   }
 

@@ -9,6 +9,7 @@ import dev.sorcha.peer.api.service.reading.Feed;
 import dev.sorcha.peer.api.service.reading.Gate;
 import dev.sorcha.peer.api.service.reading.RowSource;
 import dev.sorcha.peer.api.service.reading.SharingTerms;
+import dev.sorcha.peer.api.service.reading.Window;
 import dev.sorcha.peer.api.service.reading.Withheld;
 import dev.sorcha.peer.base.facts.Subscriber;
 import dev.sorcha.peer.store.delivery.Bookmark;
@@ -38,6 +39,9 @@ import java.util.function.UnaryOperator;
  */
 public final class LiveSubscribers {
 
+  /** The items of a shared subscriber whose failed attempts are counted, the oldest first. */
+  private static final int MAX_FAILURES = 256;
+
   private final Backend backend;
   private final TransactionStore store;
   private final ReentrantLock lock = new ReentrantLock();
@@ -54,7 +58,10 @@ public final class LiveSubscribers {
   /** State of a subscriber since the node's start, or since an operator has moved it. */
   static final class Live {
     private final RetryQueue retries;
-    private Optional<HandlerFailure> failure = Optional.empty();
+
+    /** The last error for each sequence. Only a shared subscriber has several. */
+    private final TreeMap<Long, HandlerFailure> failures = new TreeMap<>();
+
     private boolean readsTopics;
     private Subscriber.Rewind rewind = Subscriber.Rewind.NONE;
     private long sentThrough;
@@ -115,7 +122,7 @@ public final class LiveSubscribers {
   }
 
   /** Makes a stream the subscriber's only one. Empty if its cursor must be read again. */
-  Optional<Feed> attachExclusive(Opening opening, int window, Runnable passWithheld) {
+  Optional<Feed> attachExclusive(Opening opening, Window window, Runnable passWithheld) {
     String name = opening.kept().name();
     return attach(
         opening,
@@ -236,21 +243,29 @@ public final class LiveSubscribers {
     return peek(name, of -> Optional.of(of.retries)).orElseGet(() -> new RetryQueue(backend, name));
   }
 
-  Optional<HandlerFailure> lastFailure(String name) {
-    return peek(name, of -> of.failure);
+  /** Returns the last error for the oldest item that has one. */
+  Optional<HandlerFailure> firstFailure(String name) {
+    return peek(name, of -> Optional.ofNullable(of.failures.firstEntry()).map(Map.Entry::getValue));
+  }
+
+  void forgetFailure(String name, HandlerFailure failure) {
+    var _ = peek(name, of -> Optional.of(of.failures.remove(failure.sequence(), failure)));
   }
 
   void noteFailure(String name, long sequence, String error) {
     lock.lock();
     try {
       Live of = liveOf(name);
-      int earlier =
-          of.failure
-              .filter(it -> it.sequence() == sequence)
-              .map(HandlerFailure::attempts)
-              .orElse(0);
-      of.failure =
-          Optional.of(new HandlerFailure(sequence, error, System.currentTimeMillis(), earlier + 1));
+      HandlerFailure earlier = of.failures.get(sequence);
+      int attempts = earlier == null ? 1 : earlier.attempts() + 1;
+      if (of.shared.isEmpty()) {
+        of.failures.clear();
+      }
+      of.failures.put(
+          sequence, new HandlerFailure(sequence, error, System.currentTimeMillis(), attempts));
+      if (of.failures.size() > MAX_FAILURES) {
+        of.failures.pollLastEntry();
+      }
     } finally {
       lock.unlock();
     }

@@ -5,16 +5,19 @@ import dev.sorcha.peer.api.service.Backend;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.reading.Delivered;
 import dev.sorcha.peer.api.service.reading.DeliveryReader;
+import dev.sorcha.peer.api.service.reading.MessageOpener;
 import dev.sorcha.peer.api.service.reading.MessageReader;
+import dev.sorcha.peer.api.service.reading.OpenedMessage;
 import dev.sorcha.peer.api.service.reading.RejectedItems;
 import dev.sorcha.peer.base.facts.Subscriber;
-import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.delivery.CountedRejections;
 import dev.sorcha.peer.store.delivery.Rejection;
 import dev.sorcha.peer.store.engine.RejectionStore;
 import dev.sorcha.peer.topics.index.MessageSelection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -45,7 +48,7 @@ public final class Rejections {
     this.backend = backend;
     this.store = backend.store().rejections();
     this.reader = reader;
-    this.writer = new RejectionWriter(backend, reader);
+    this.writer = new RejectionWriter(backend, reader, stored.topics());
     this.stored = stored;
     this.live = live;
     this.messages = messages;
@@ -94,39 +97,12 @@ public final class Rejections {
       stored.awaitSaved(row.sequence());
     }
     boolean isKept = writer.keep(RejectedItems.rejectionOf(name, row, reason), cause);
-    if (!isKept && cause != Rejection.Cause.SET_ASIDE_OR_COUNTED) {
+    if (!isKept && !cause.countsExcess()) {
       throw new ApiException(
           ErrorCode.TOO_MANY_REJECTIONS,
           "there is no room for more rejections of '" + name + "'; retry or discard some");
     }
     return isKept;
-  }
-
-  /** Keeps a transaction that a verdict rejects, if the node has it and there is room. */
-  void addForVerdict(String name, TxId id, String reason, Optional<Boolean> gaveUp) {
-    Backend.read(() -> store.find(name, id))
-        .map(Rejection::item)
-        .or(() -> Backend.read(() -> backend.store().deliveryOf(id)))
-        .map(item -> RejectedItems.rejectionOf(name, Delivered.of(item, Optional.empty()), reason))
-        .ifPresent(rejection -> {
-          Rejection.Cause cause = causeOf(rejection, gaveUp);
-          if (!writer.keep(rejection, cause) && cause != Rejection.Cause.DELIBERATE) {
-            store.countUnkept();
-          }
-        });
-  }
-
-  private Rejection.Cause causeOf(Rejection rejection, Optional<Boolean> gaveUp) {
-    if (gaveUp.orElseGet(() -> hasReportedFailure(rejection))) {
-      return Rejection.Cause.GAVE_UP;
-    }
-    return gaveUp.isPresent() ? Rejection.Cause.DELIBERATE : Rejection.Cause.UNSTATED;
-  }
-
-  private boolean hasReportedFailure(Rejection rejection) {
-    return live.lastFailure(rejection.subscriber())
-        .filter(failure -> failure.sequence() == rejection.position())
-        .isPresent();
   }
 
   /** Returns the item at a position of a subscriber, also if only its rejection is left. */
@@ -148,6 +124,47 @@ public final class Rejections {
   public List<Rejection> list(String name, long after) {
     stored.require(name);
     return Backend.read(() -> store.after(name, after, PAGE_ROWS));
+  }
+
+  /** Returns the positions of all rejections, in order. */
+  public List<Long> positions(String name) {
+    return Backend.read(() -> store.positions(name));
+  }
+
+  /** Counts the expired messages among the rejections at some positions, or among all. */
+  public int countExpiredAmong(String name, List<Long> positions) {
+    if (!stored.require(name).readsTopics()) {
+      return 0;
+    }
+    Set<Long> chosen = Set.copyOf(positions);
+    long after = chosen.isEmpty() ? 0 : Math.max(1, Collections.min(chosen)) - 1;
+    long last = chosen.isEmpty() ? Long.MAX_VALUE : Collections.max(chosen);
+    int count = 0;
+    try (MessageOpener opener = messages.opener()) {
+      for (List<Rejection> page = list(name, after);
+          !page.isEmpty() && page.getFirst().position() <= last;
+          page = list(name, page.getLast().position())) {
+        for (Rejection it : page) {
+          if ((chosen.isEmpty() || chosen.contains(it.position())) && isExpired(it, opener)) {
+            count++;
+          }
+        }
+      }
+    }
+    return count;
+  }
+
+  private static boolean isExpired(Rejection rejection, MessageOpener opener) {
+    return RejectedItems.rowOf(rejection)
+        .message()
+        .flatMap(entry -> opener.openStored(entry, rejection.position()))
+        .filter(OpenedMessage::isExpired)
+        .isPresent();
+  }
+
+  /** Resets the counts of rejections without a copy, if they still have this sum. */
+  public void resetCounts(String name, long sum) {
+    backend.await(Backend.write(store.resetCounts(name, sum)));
   }
 
   /** Returns what a subscriber has rejected without a copy, the highest count first. */
@@ -173,7 +190,7 @@ public final class Rejections {
     stored.require(name);
     actions.accept("subscribers discard", name);
     int count = backend.await(Backend.write(store.discard(name, positions)));
-    live.retriesOf(name).forget(positions);
+    live.retriesOf(name).takeBack(positions);
     return count;
   }
 }

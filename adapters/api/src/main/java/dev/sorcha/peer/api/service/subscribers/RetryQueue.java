@@ -1,6 +1,8 @@
 package dev.sorcha.peer.api.service.subscribers;
 
+import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.Backend;
+import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.reading.Delivered;
 import dev.sorcha.peer.api.service.reading.Feed;
 import dev.sorcha.peer.api.service.reading.Gate;
@@ -9,12 +11,12 @@ import dev.sorcha.peer.api.service.reading.RejectedItems;
 import dev.sorcha.peer.api.service.reading.RowSource;
 import dev.sorcha.peer.api.service.reading.Withheld;
 import dev.sorcha.peer.base.facts.Gap;
-import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.delivery.Rejection;
-import dev.sorcha.peer.store.engine.TransactionStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
@@ -33,6 +35,9 @@ final class RetryQueue {
   /** The same soon after a retry was sent, because the next one may follow at once. */
   private static final Duration BUSY_POLL_INTERVAL = Duration.ofMillis(10);
 
+  /** An idle stream notices its end within two of those intervals. */
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(3);
+
   private final Backend backend;
   private final String name;
   private final ReentrantLock lock = new ReentrantLock();
@@ -44,9 +49,15 @@ final class RetryQueue {
 
   /**
    * @param stream empty while a released item waits for its delay
+   * @param follows the highest sequence that the stream had been sent before the item
    * @param timeout the time after which any stream may get the item
    */
-  private record Sent(Rejection rejection, Optional<Feed> stream, long atNanos, Duration timeout) {
+  private record Sent(
+      Rejection rejection,
+      Optional<MixedFeed> stream,
+      long follows,
+      long atNanos,
+      Duration timeout) {
     Duration age() {
       return Duration.ofNanos(System.nanoTime() - atNanos);
     }
@@ -63,8 +74,30 @@ final class RetryQueue {
   }
 
   /** The item that a stream has been given and has not acknowledged. */
-  Optional<Rejection> outstanding() {
+  private Optional<Rejection> outstanding() {
     return sent.map(Sent::rejection);
+  }
+
+  /** The same, if its reader gets to it before the ordinary item with this sequence. */
+  Optional<Rejection> outstandingBefore(long sequence) {
+    return sent.filter(it -> it.follows() < sequence).map(Sent::rejection);
+  }
+
+  /**
+   * Like {@link #forget}, but also ends the stream that has such an item, because its reader would
+   * otherwise go on trying. Waits until the reader has been told, unless that stream is blocked.
+   */
+  void takeBack(List<Long> positions) {
+    Optional<MixedFeed> holder;
+    lock.lock();
+    try {
+      holder = sent.flatMap(Sent::stream);
+      forget(positions);
+      holder = holder.filter(_ -> sent.isEmpty());
+    } finally {
+      lock.unlock();
+    }
+    holder.ifPresent(MixedFeed::end);
   }
 
   /** Stops waiting for the items at these positions, or for any if there is none. */
@@ -83,7 +116,7 @@ final class RetryQueue {
             sent =
                 sent.map(out ->
                     out.rejection().equals(it)
-                        ? new Sent(it, Optional.empty(), System.nanoTime(), delay)
+                        ? new Sent(it, Optional.empty(), 0, System.nanoTime(), delay)
                         : out)));
     return released.isPresent() ? 1 : 0;
   }
@@ -100,7 +133,9 @@ final class RetryQueue {
               it -> it.stream().isPresent() && sequences.contains(it.rejection().position()));
       held.ifPresent(it ->
           sent =
-              Optional.of(new Sent(it.rejection(), it.stream(), System.nanoTime(), it.timeout())));
+              Optional.of(
+                  new Sent(
+                      it.rejection(), it.stream(), it.follows(), System.nanoTime(), it.timeout())));
       return held.isPresent() ? 1 : 0;
     } finally {
       lock.unlock();
@@ -111,20 +146,13 @@ final class RetryQueue {
     return outstanding().filter(it -> sequences.contains(it.position()));
   }
 
-  /** Deletes the item if it is among these, and withdraws a verdict against it. */
+  /** Deletes the item if it is among these. */
   void acknowledge(List<Long> sequences) {
     Rejection retried = outstandingOf(sequences).orElse(null);
     if (retried == null) {
       return;
     }
-    TransactionStore store = backend.store();
-    TxId id = retried.item().id();
-    if (backend.await(Backend.write(store.rejections().resolve(retried)))
-        && retried.indexEntry().length == 0
-        && Backend.read(() -> store.subscribers().verdicts(id)).stream()
-            .anyMatch(verdict -> verdict.subscriber().equals(name) && !verdict.accepted())) {
-      backend.await(Backend.write(store.subscribers().saveVerdict(name, id, true, "", false)));
-    }
+    backend.await(Backend.write(backend.store().rejections().resolve(retried)));
     forget(List.of(retried.position()));
   }
 
@@ -153,7 +181,7 @@ final class RetryQueue {
     forget(List.of(row.sequence()));
   }
 
-  private Optional<Delivered> take(Feed stream, Duration ackTimeout) {
+  private Optional<Delivered> take(MixedFeed stream, Duration ackTimeout) {
     if (!mayHaveItems) {
       return Optional.empty();
     }
@@ -169,7 +197,9 @@ final class RetryQueue {
       mayHaveItems = next.isPresent();
       sent =
           next.filter(this::isPassed)
-              .map(it -> new Sent(it, Optional.of(stream), System.nanoTime(), ackTimeout));
+              .map(it ->
+                  new Sent(
+                      it, Optional.of(stream), stream.sentThrough, System.nanoTime(), ackTimeout));
       return outstanding().map(RejectedItems::rowOf);
     } finally {
       lock.unlock();
@@ -205,6 +235,9 @@ final class RetryQueue {
     private final RowSource source;
     private final Gate gate;
     private final UnaryOperator<Delivered> marker;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile boolean isEnded;
+    private long sentThrough;
 
     MixedFeed(Feed rows, Duration ackTimeout, LiveSubscribers.Opening opening) {
       this.rows = rows;
@@ -214,10 +247,28 @@ final class RetryQueue {
       this.marker = opening.mark();
     }
 
+    void end() {
+      isEnded = true;
+      try {
+        var _ = closed.await(END_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException stopping) {
+        throw ApiException.interrupted();
+      }
+    }
+
+    private void requireNotEnded() {
+      if (isEnded) {
+        throw new ApiException(
+            ErrorCode.SUBSCRIBER_MOVED,
+            "an operator has discarded a retry of '" + name + "'; subscribe again");
+      }
+    }
+
     @Override
     public List<Delivered> next(Duration time) throws InterruptedException {
       long deadline = System.nanoTime() + time.toNanos();
       for (long left = time.toNanos(); left > 0; left = deadline - System.nanoTime()) {
+        requireNotEnded();
         Optional<Delivered> retry = take(this, ackTimeout);
         if (retry.isPresent()) {
           rows.requireOpen();
@@ -232,6 +283,7 @@ final class RetryQueue {
         Duration interval = isBusy ? BUSY_POLL_INTERVAL : POLL_INTERVAL;
         List<Delivered> batch = rows.next(Duration.ofNanos(Math.min(left, interval.toNanos())));
         if (!batch.isEmpty()) {
+          sentThrough = Math.max(sentThrough, batch.getLast().sequence());
           return batch.stream().map(marker).toList();
         }
       }
@@ -245,6 +297,7 @@ final class RetryQueue {
 
     @Override
     public void requireOpen() {
+      requireNotEnded();
       rows.requireOpen();
     }
 
@@ -299,6 +352,7 @@ final class RetryQueue {
     public void close() {
       change(() -> sent = sent.filter(it -> !it.stream().equals(Optional.of(this))));
       rows.close();
+      closed.countDown();
     }
   }
 }

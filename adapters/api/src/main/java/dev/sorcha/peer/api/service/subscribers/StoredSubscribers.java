@@ -15,6 +15,8 @@ import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.delivery.Bookmark;
 import dev.sorcha.peer.store.engine.TransactionStore;
 import dev.sorcha.peer.topics.Topics;
+import dev.sorcha.peer.topics.envelope.TopicFilter;
+import dev.sorcha.peer.topics.index.IndexEntry;
 import dev.sorcha.peer.topics.index.MessageSelection;
 import dev.sorcha.peer.topics.index.TopicIndex;
 import java.util.List;
@@ -56,6 +58,10 @@ public final class StoredSubscribers {
     this.topics = topics;
     this.actions = actions;
     this.backlogs = backlogs;
+  }
+
+  Topics topics() {
+    return topics;
   }
 
   public Optional<Subscriber> find(String name) {
@@ -156,10 +162,10 @@ public final class StoredSubscribers {
     }
     Subscriber.Gap missed = kept.gap().get();
     if (kept.readsTopics()) {
+      Gap gap = new Gap(missed.after(), missed.through(), causeOfLossAt(missed.through()));
       String detail =
-          "'%s' has missed messages that were pruned or damaged, up to position %d; resume the subscriber to get the others"
-              .formatted(kept.name(), missed.through());
-      Gap gap = new Gap(missed.after(), missed.through(), Gap.Cause.PRUNED);
+          "'%s' has missed messages that were %s, up to position %d; resume the subscriber to get the others"
+              .formatted(kept.name(), gap.cause().word(), missed.through());
       return Optional.of(new ApiException(ErrorCode.SUBSCRIBER_SUSPENDED, detail, gap));
     }
     Gap.Cause cause =
@@ -177,6 +183,19 @@ public final class StoredSubscribers {
             .formatted(kept.name(), reason, missed.after() + 1, missed.through());
     Gap gap = new Gap(missed.after(), missed.through(), cause);
     return Optional.of(new ApiException(ErrorCode.SUBSCRIBER_SUSPENDED, detail, gap));
+  }
+
+  /** A message that could not be read is damaged, unless it is pruned. */
+  private Gap.Cause causeOfLossAt(long position) {
+    TopicIndex index = index();
+    MessageSelection all = new MessageSelection(TopicFilter.ALL, true);
+    List<IndexEntry> found =
+        Backend.read(() -> index.read(all, Math.max(0, position - 1))).entries().stream()
+            .filter(entry -> entry.first() <= position)
+            .toList();
+    return Backend.read(() -> index.prunedAmong(found)).size() < found.size()
+        ? Gap.Cause.DAMAGED
+        : Gap.Cause.PRUNED;
   }
 
   /**

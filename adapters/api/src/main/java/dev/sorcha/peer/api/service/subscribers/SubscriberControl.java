@@ -16,8 +16,10 @@ import dev.sorcha.peer.store.delivery.Rejection;
 import dev.sorcha.peer.topics.index.MessageSelection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /** Shows an operator where a subscriber is held up, and moves or removes it. */
@@ -36,6 +38,11 @@ public final class SubscriberControl {
   private final LiveSubscribers live;
   private final Rejections rejections;
   private final BiConsumer<String, String> actions;
+
+  /** For each subscriber, the last item that was skipped while its handler may have hung on it. */
+  private final Map<String, Skip> skips = new ConcurrentHashMap<>();
+
+  private record Skip(long sequence, long cursorAfterwards) {}
 
   public SubscriberControl(
       Backend backend,
@@ -59,9 +66,13 @@ public final class SubscriberControl {
    *
    * @param next the item at which its handler fails, or else its oldest unacknowledged one
    * @param failure the handler's last error, until that item is acknowledged
+   * @param skipped a skipped item on which the handler may still hang; 0 if it has shown progress
    */
   public record Status(
-      SubscriberView view, Optional<Delivered> next, Optional<HandlerFailure> failure) {}
+      SubscriberView view,
+      Optional<Delivered> next,
+      Optional<HandlerFailure> failure,
+      long skipped) {}
 
   /** Returns all subscribers by name. */
   public List<Status> list() {
@@ -70,8 +81,14 @@ public final class SubscriberControl {
           Subscriber subscriber = view.subscriber();
           Optional<HandlerFailure> failure = failureOf(subscriber);
           boolean isWaiting = view.behind() > 0 || view.retrying() > 0;
+          long skipped =
+              Optional.ofNullable(skips.get(subscriber.name()))
+                  .filter(
+                      it -> failure.isEmpty() && it.cursorAfterwards() == subscriber.acknowledged())
+                  .map(Skip::sequence)
+                  .orElse(0L);
           return new Status(
-              view, isWaiting ? next(subscriber, failure) : Optional.empty(), failure);
+              view, isWaiting ? next(subscriber, failure) : Optional.empty(), failure, skipped);
         })
         .toList();
   }
@@ -97,6 +114,7 @@ public final class SubscriberControl {
   public SubscriberView remove(String name) {
     SubscriberView last = view(name);
     actions.accept("subscribers rm", name);
+    skips.remove(name);
     if (!live.remove(name)) {
       throw StoredSubscribers.noSuch(name);
     }
@@ -110,8 +128,10 @@ public final class SubscriberControl {
    * @return whether the item still needs an acknowledgement; false after an operator has skipped it
    */
   public boolean reportFailure(String name, long sequence, String error) {
-    boolean isPending = isPending(stored.require(name), sequence);
+    Subscriber subscriber = stored.require(name);
+    boolean isPending = isPending(subscriber, sequence);
     if (isPending) {
+      forgetSettledFailures(subscriber);
       live.noteFailure(name, sequence, cut(error, MAX_ERROR));
     }
     return isPending;
@@ -124,7 +144,18 @@ public final class SubscriberControl {
   }
 
   private Optional<HandlerFailure> failureOf(Subscriber subscriber) {
-    return live.lastFailure(subscriber.name()).filter(it -> isPending(subscriber, it.sequence()));
+    forgetSettledFailures(subscriber);
+    return live.firstFailure(subscriber.name());
+  }
+
+  /** Stops at the first failure whose item still needs an acknowledgement. */
+  private void forgetSettledFailures(Subscriber subscriber) {
+    String name = subscriber.name();
+    Optional<HandlerFailure> first = live.firstFailure(name);
+    while (first.isPresent() && !isPending(subscriber, first.get().sequence())) {
+      live.forgetFailure(name, first.get());
+      first = live.firstFailure(name);
+    }
   }
 
   private boolean isPending(Subscriber subscriber, long sequence) {
@@ -137,15 +168,18 @@ public final class SubscriberControl {
   }
 
   private Optional<Delivered> next(Subscriber subscriber, Optional<HandlerFailure> failure) {
+    Optional<Delivered> oldest = oldestOpen(subscriber);
     Optional<Delivered> retry =
-        live.retriesOf(subscriber.name()).outstanding().map(RejectedItems::rowOf);
+        live.retriesOf(subscriber.name())
+            .outstandingBefore(oldest.map(Delivered::sequence).orElse(Long.MAX_VALUE))
+            .map(RejectedItems::rowOf);
     // An exclusive subscriber cannot pass a later item without the earlier ones.
     return failure
         .filter(
             it -> live.isShared(subscriber.name()) || it.sequence() <= subscriber.acknowledged())
         .flatMap(it -> rejections.rowAt(subscriber, it.sequence()))
         .or(() -> retry.filter(_ -> failure.isEmpty()))
-        .or(() -> oldestOpen(subscriber));
+        .or(() -> oldest);
   }
 
   /** Empty if there is none, or a gap comes first. */
@@ -218,7 +252,11 @@ public final class SubscriberControl {
     live.retriesOf(name).forget(List.of(row.sequence()));
     boolean isOldest =
         oldestOpen(subscriber).filter(it -> it.sequence() == row.sequence()).isPresent();
+    boolean mayHang = failure.isEmpty() && live.streamsOf(name).isOpen();
     pass(name, row.sequence(), isOldest);
+    if (mayHang) {
+      skips.put(name, new Skip(row.sequence(), stored.require(name).acknowledged()));
+    }
     return row;
   }
 

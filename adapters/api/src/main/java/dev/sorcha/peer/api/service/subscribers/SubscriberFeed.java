@@ -4,11 +4,10 @@ import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.reading.CursorFeed;
 import dev.sorcha.peer.api.service.reading.Delivered;
 import dev.sorcha.peer.api.service.reading.Feed;
+import dev.sorcha.peer.api.service.reading.Window;
 import dev.sorcha.peer.api.service.reading.Withheld;
 import dev.sorcha.peer.base.facts.Gap;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,11 +31,10 @@ final class SubscriberFeed implements Feed {
   private final LiveSubscribers subscribers;
   private final String name;
   private final CursorFeed rows;
-  private final int window;
   private final Runnable passWithheld;
 
-  /** Sequences, ascending; under the lock. */
-  private final Deque<Long> unacknowledged = new ArrayDeque<>();
+  /** Under the lock. */
+  private final Unacknowledged unacknowledged;
 
   /** Reason of the end; under the lock. */
   private Optional<ApiException> end = Optional.empty();
@@ -47,10 +45,10 @@ final class SubscriberFeed implements Feed {
       LiveSubscribers subscribers,
       String name,
       CursorFeed rows,
-      int window,
+      Window window,
       Runnable passWithheld) {
     this.passWithheld = passWithheld;
-    this.window = window;
+    this.unacknowledged = new Unacknowledged(window);
     this.subscribers = subscribers;
     this.name = name;
     this.rows = rows;
@@ -137,7 +135,7 @@ final class SubscriberFeed implements Feed {
 
   /** Returns the number of rows that may be sent; under the lock. */
   int room() {
-    return window - unacknowledged.size();
+    return unacknowledged.room(System.nanoTime());
   }
 
   /** Under the lock. */
@@ -147,13 +145,11 @@ final class SubscriberFeed implements Feed {
 
   /** Under the lock. */
   void sent(long sequence) {
-    unacknowledged.addLast(sequence);
+    unacknowledged.onSent(sequence);
   }
 
   /** Under the lock. */
   void acknowledged(long through) {
-    while (!unacknowledged.isEmpty() && unacknowledged.getFirst() <= through) {
-      unacknowledged.removeFirst();
-    }
+    unacknowledged.onAcknowledged(through, System.nanoTime());
   }
 }

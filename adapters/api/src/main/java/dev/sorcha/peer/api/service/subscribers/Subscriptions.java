@@ -14,6 +14,7 @@ import dev.sorcha.peer.api.service.reading.MessageReader;
 import dev.sorcha.peer.api.service.reading.MessageRows;
 import dev.sorcha.peer.api.service.reading.RowSource;
 import dev.sorcha.peer.api.service.reading.SharingTerms;
+import dev.sorcha.peer.api.service.reading.Window;
 import dev.sorcha.peer.base.facts.ShareOwner;
 import dev.sorcha.peer.base.facts.Subscriber;
 import java.util.Optional;
@@ -49,7 +50,9 @@ public final class Subscriptions {
     this.stored = stored;
     this.live = live;
     this.acknowledgements = new Acknowledgements(backend, stored, live);
-    this.gates = new SubscriberGate.Context(stored, live, new RejectionWriter(backend, reader));
+    this.gates =
+        new SubscriberGate.Context(
+            stored, live, new RejectionWriter(backend, reader, stored.topics()));
   }
 
   /**
@@ -61,11 +64,21 @@ public final class Subscriptions {
    *     CURSOR_TOO_OLD
    */
   public Feed begin(ShareOwner caller, String name, OptionalLong after) {
-    return begin(caller, log, name, after, MessageQuery.MIN_WINDOW, Gate.DEFAULT);
+    return begin(caller, name, after, Window.DEFAULT);
+  }
+
+  /** Does the same with another window. */
+  public Feed begin(ShareOwner caller, String name, OptionalLong after, Window window) {
+    return begin(caller, log, name, after, window, Gate.DEFAULT);
   }
 
   private Feed begin(
-      ShareOwner caller, RowSource source, String name, OptionalLong after, int window, Gate gate) {
+      ShareOwner caller,
+      RowSource source,
+      String name,
+      OptionalLong after,
+      Window window,
+      Gate gate) {
     return attach(
         caller,
         source,

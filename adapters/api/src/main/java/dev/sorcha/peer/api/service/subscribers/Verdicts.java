@@ -4,68 +4,63 @@ import dev.sorcha.peer.api.service.ApiException;
 import dev.sorcha.peer.api.service.Backend;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.Ids;
-import dev.sorcha.peer.api.service.reading.MessageReader;
-import dev.sorcha.peer.base.facts.Subscriber;
+import dev.sorcha.peer.api.service.reading.Delivered;
 import dev.sorcha.peer.base.facts.SubscriberVerdict;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.store.Delivery;
+import dev.sorcha.peer.store.delivery.Rejection;
 import java.util.List;
 import java.util.Optional;
 
-/** The verdicts of named subscribers on transactions. */
+/** Presents the rejections of transactions as verdicts. An acceptance is not recorded. */
 public final class Verdicts {
 
   /** Longest reason, in characters. */
   static final int MAX_REASON = 200;
 
   private final Backend backend;
-  private final MessageReader messages;
+  private final StoredSubscribers subscribers;
   private final Rejections rejections;
 
-  public Verdicts(Backend backend, MessageReader messages, Rejections rejections) {
+  public Verdicts(Backend backend, StoredSubscribers subscribers, Rejections rejections) {
     this.rejections = rejections;
-    this.messages = messages;
+    this.subscribers = subscribers;
     this.backend = backend;
   }
 
-  /** A saved verdict; {@code rejected} is true if any subscriber rejects the transaction. */
+  /** A verdict; {@code rejected} is true if any subscriber rejects the transaction. */
   public record Written(TxId id, boolean rejected) {}
 
   /**
-   * Saves a verdict, replacing an earlier one. A rejected transaction is also kept for a retry.
+   * Rejects a transaction, or withdraws that.
    *
-   * @param gaveUp whether a rejection comes from a handler that has failed. If the caller does not
-   *     say, it does if the subscriber's last reported failure was on this transaction
    * @throws ApiException with BAD_HASH, BAD_SUBSCRIBER, BAD_PARAMETER, NOT_FOUND or
    *     NO_SUCH_SUBSCRIBER
    */
-  public Written write(
-      String subscriber, String hash, boolean accepted, String reason, Optional<Boolean> gaveUp) {
+  public Written write(String subscriber, String hash, boolean accepted, String reason) {
     StoredSubscribers.requireName(subscriber);
     TxId id = Ids.transaction(hash);
     requireReason(reason);
     if (accepted && !reason.isEmpty()) {
       throw new ApiException(ErrorCode.BAD_PARAMETER, "reason: allowed only for a rejection");
     }
-    Subscriber judge =
-        Backend.read(() -> backend.store().subscribers().all()).stream()
-            .filter(row -> row.name().equals(subscriber))
-            .findFirst()
-            .orElseThrow(() -> StoredSubscribers.noSuch(subscriber));
-    if (!accepted && !judge.readsTopics()) {
-      rejections.addForVerdict(subscriber, id, reason, gaveUp);
+    if (subscribers.require(subscriber).readsTopics()) {
+      throw new ApiException(
+          ErrorCode.BAD_PARAMETER,
+          "'" + subscriber + "' reads messages; reject one with the route 'rejections'");
     }
-    // One application's opinion must not cost others the messages in an envelope.
-    boolean isAdvisory = messages.isEnvelope(Long.MAX_VALUE, id);
-    boolean rejected =
-        backend
-            .await(
-                Backend.write(
-                    backend
-                        .store()
-                        .subscribers()
-                        .saveVerdict(subscriber, id, accepted, reason, isAdvisory)))
+    Delivery item =
+        Backend.read(() -> backend.store().rejections().find(subscriber, id))
+            .map(Rejection::item)
+            .or(() -> Backend.read(() -> backend.store().deliveryOf(id)))
             .orElseThrow(() -> ApiException.notFound(id));
-    return new Written(id, rejected);
+    if (accepted) {
+      backend.await(Backend.write(backend.store().rejections().withdraw(subscriber, id)));
+    } else {
+      rejections.add(
+          subscriber, Delivered.of(item, Optional.empty()), reason, Rejection.Cause.VERDICT);
+    }
+    return new Written(id, !accepted || of(id).stream().anyMatch(other -> !other.accepted()));
   }
 
   static void requireReason(String reason) {
@@ -78,6 +73,6 @@ public final class Verdicts {
 
   /** Returns the verdicts on a transaction, by the name of the subscriber. */
   public List<SubscriberVerdict> of(TxId id) {
-    return Backend.read(() -> backend.store().subscribers().verdicts(id));
+    return Backend.read(() -> backend.store().rejections().verdicts(id));
   }
 }

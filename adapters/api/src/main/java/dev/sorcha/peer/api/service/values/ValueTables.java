@@ -6,12 +6,14 @@ import dev.sorcha.peer.api.service.Backend;
 import dev.sorcha.peer.api.service.ErrorCode;
 import dev.sorcha.peer.api.service.publishing.Publications;
 import dev.sorcha.peer.base.lifecycle.Errors;
+import dev.sorcha.peer.core.model.LeafRights;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.topics.Topics;
 import dev.sorcha.peer.topics.envelope.TopicFilter;
 import dev.sorcha.peer.topics.order.Origin;
 import dev.sorcha.peer.topics.publishing.PublishResult;
 import dev.sorcha.peer.values.Entry;
+import dev.sorcha.peer.values.KeyRange;
 import dev.sorcha.peer.values.Table;
 import dev.sorcha.peer.values.TableChanges;
 import dev.sorcha.peer.values.TableId;
@@ -182,6 +184,31 @@ public final class ValueTables {
         .orElseThrow(() -> unknown(id.topic(), Optional.of(id.origin().hex())));
   }
 
+  /** The same for a page of its keys. */
+  public KeyRange.Page read(Table table, KeyRange range) {
+    TableId id = table.id();
+    return Backend.read(() -> keeperOf(id.topic()).read(id, range))
+        .orElseThrow(() -> unknown(id.topic(), Optional.of(id.origin().hex())));
+  }
+
+  /** Returns some of the tables that this node writes. It waits for the disk only briefly. */
+  public List<Table> ownTables() {
+    return values.map(it -> it.versions().own()).orElse(List.of());
+  }
+
+  /** Returns those of the patterns in which this node, as a leaf, may receive no topic. */
+  public List<String> unreceived(List<String> patterns) {
+    Optional<LeafRights> rights = values.flatMap(it -> topics.originOf(it.ownId()).leaf());
+    return patterns.stream()
+        .filter(pattern ->
+            rights
+                .filter(it ->
+                    it.receive().stream()
+                        .noneMatch(right -> overlaps(TopicFilter.parse(right), pattern)))
+                .isPresent())
+        .toList();
+  }
+
   /** See {@link Values#readChanges}. The result may be newer than the given table. */
   public Optional<TableChanges> readChanges(Table table, SeenTable known, long maxBytes) {
     Values keeper = keeperOf(table.id().topic());
@@ -202,6 +229,15 @@ public final class ValueTables {
 
   private ApiException unknown(String topic, Optional<String> origin) {
     Values keeper = keeperOf(topic);
+    Origin own = topics.originOf(keeper.ownId());
+    if (own.leaf()
+        .filter(it -> !it.mayReceive(topic) && (origin.isPresent() || !it.mayPublish(topic)))
+        .isPresent()) {
+      return new ApiException(
+          ErrorCode.TABLE_UNKNOWN,
+          "this leaf has no right to receive %1$s, so no such table will reach it; on the authority, run 'sorcha-peer network rights %2$s --add-receive %1$s'"
+              .formatted(topic, own.label()));
+    }
     List<String> others =
         Backend.read(() -> keeper.tables(topic, "", _ -> true, MAX_NAMED_ORIGINS + 1)).stream()
             .filter(table -> table.id().topic().equals(topic))

@@ -24,9 +24,9 @@ final class MessageOpenerTest {
 
   private static final MessageSelection ALL = new MessageSelection(TopicFilter.ALL, true);
 
-  /** Three of the small payloads fit into one read, and the large one into none. */
+  /** The large payload fits into no read with others, and the small ones after it fill one. */
   private static final List<Integer> SIZES =
-      List.of(10_001, 10_002, 10_003, 10_004, 40_000, 10_005, 10_006, 10_007);
+      List.of(10_001, 600_000, 10_002, 100_003, 100_004, 100_005);
 
   @Test
   void envelopesLateInAPageShareOneReadOfTheDisk() throws Exception {
@@ -39,7 +39,7 @@ final class MessageOpenerTest {
         opener.readAhead(rows);
         for (Delivered row : rows) {
           sizes.add(opener.next(feed, row).orElseThrow().content().payload().size());
-          if (sizes.size() == SIZES.size() - 2) {
+          if (sizes.size() == 3) {
             node.store.close();
           }
         }

@@ -158,8 +158,12 @@ public final class LinkCodec {
           out.setNotFound(NotFound.newBuilder().setHashes(digests(ids)));
       case Frame.Stored(var ids, var held) ->
           out.setStored(Stored.newBuilder().setHashes(digests(ids)).addAllHeldMillis(held));
-      case Frame.Declined(var ids, var reason) ->
-          out.setDeclined(Declined.newBuilder().setHashes(digests(ids)).setReason(reason.number()));
+      case Frame.Declined(var ids, var reason, var detail) ->
+          out.setDeclined(
+              Declined.newBuilder()
+                  .setHashes(digests(ids))
+                  .setReason(reason.number())
+                  .setDetail(detail));
       case Frame.AskPeers(var max) -> out.setAskPeers(AskPeers.newBuilder().setMax(max));
       case Frame.Peers(var peers, var total) -> {
         Peers.Builder list = Peers.newBuilder().setTotal(total);
@@ -263,6 +267,11 @@ public final class LinkCodec {
         .setMessageType(MessageType.LINK_FRAME)
         .setPayload(LinkFrame.newBuilder().setCertificate(shown).build().toByteString())
         .build();
+  }
+
+  /** The rules of this node's network. */
+  public TrustRules rules() {
+    return rules;
   }
 
   /** The thread on which to {@link #read} statements and removals. */
@@ -416,7 +425,8 @@ public final class LinkCodec {
           Optional.of(
               new Frame.Declined(
                   digests(message.getDeclined().getHashes(), Frame.MAX_ANNOUNCED),
-                  DeclineReason.ofNumber(message.getDeclined().getReason())));
+                  DeclineReason.ofNumber(message.getDeclined().getReason()),
+                  message.getDeclined().getDetail()));
       case ASK_PEERS -> Optional.of(new Frame.AskPeers(message.getAskPeers().getMax()));
       case PEERS -> {
         Peers list = message.getPeers();
@@ -489,8 +499,8 @@ public final class LinkCodec {
       case ASK_STATEMENTS -> Optional.of(MembersCodec.query(message.getAskStatements()));
       // Only {@link #read} can check them.
       case STATEMENTS, CERTIFICATE -> Optional.empty();
-      // They carry other frames, and never reach the core.
-      case FRAGMENT, RECEIPT, BODIES -> Optional.empty();
+      // The link handles them itself, so they never reach the core.
+      case FRAGMENT, RECEIPT, BODIES, REVOCATION_LISTS -> Optional.empty();
       case FRAME_NOT_SET -> Optional.empty();
     };
   }

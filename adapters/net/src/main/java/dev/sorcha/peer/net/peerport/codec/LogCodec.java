@@ -96,7 +96,8 @@ final class LogCodec {
                 FirstContact.newBuilder()
                     .setStart(first.start())
                     .setJoinedAt(first.joinPosition())
-                    .setCompleteAge(first.completeAge().toMillis())));
+                    .setCompleteAge(first.completeAge().toMillis())
+                    .setFullHistory(first.hasFullHistory())));
     return message.build();
   }
 
@@ -133,7 +134,8 @@ final class LogCodec {
                 new PageDetails.FirstContact(
                     sequence("start", first.getStart()),
                     sequence("joined_at", first.getJoinedAt()),
-                    age(first.getCompleteAge())))
+                    age(first.getCompleteAge()),
+                    first.getFullHistory()))
             : Optional.empty(),
         LeafReadCodec.decode(message));
   }

@@ -2,6 +2,7 @@ package dev.sorcha.peer.net.peerport.codec;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Inventory;
 import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.model.PeerId;
@@ -11,8 +12,11 @@ import dev.sorcha.peer.wire.link.LinkFrame;
 import dev.sorcha.peer.wire.link.Summaries;
 import dev.sorcha.peer.wire.link.Summary;
 import dev.sorcha.peer.wire.link.SummaryAges;
+import dev.sorcha.peer.wire.link.SummaryArchive;
 import dev.sorcha.peer.wire.link.SummaryFinding;
 import dev.sorcha.peer.wire.link.SummaryLag;
+import dev.sorcha.peer.wire.link.SummaryRevocationList;
+import dev.sorcha.peer.wire.link.SummaryTableVersion;
 import dev.sorcha.peer.wire.link.SummaryTraffic;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +71,7 @@ final class SummaryCodec {
     NodeSummary.Figures figures = summary.figures();
     Summary.Builder message = Summary.newBuilder();
     figures.traffic().map(SummaryCodec::message).ifPresent(message::setTraffic);
+    summary.contents().map(SummaryCodec::message).ifPresent(message::setInventory);
     return message
         .setPeerId(ByteString.fromHex(shared.id().hex()))
         .setEdition(shared.edition())
@@ -89,6 +94,11 @@ final class SummaryCodec {
         .setBehind(figures.behind())
         .setHistoryRemaining(figures.historyRemaining())
         .setSizeLimit(summary.sizeLimit())
+        .addAllRevocationLists(
+            summary.revocations().lists().stream().map(SummaryCodec::message).toList())
+        .addAllRevoked(summary.revocations().peers())
+        .addAllTables(summary.tables().listed().stream().map(SummaryCodec::message).toList())
+        .setListsAllTables(summary.tables().listsAll())
         .addAllLags(summary.lags().stream().map(SummaryCodec::message).toList())
         .build();
   }
@@ -100,6 +110,30 @@ final class SummaryCodec {
         .setReceivedBytes(traffic.receivedBytes())
         .setOutboxBytes(traffic.outboxBytes())
         .setOutboxWaitSeconds(traffic.outboxWaitSeconds())
+        .build();
+  }
+
+  private static SummaryArchive message(NodeSummary.ArchiveContents contents) {
+    return SummaryArchive.newBuilder()
+        .setTransactions(contents.inventory().transactions())
+        .setDigest(contents.inventory().digest())
+        .setIdle(contents.isIdle())
+        .setSameThrough(contents.sameThrough())
+        .build();
+  }
+
+  private static SummaryRevocationList message(NodeSummary.RevocationList list) {
+    return SummaryRevocationList.newBuilder()
+        .setIssuer(list.issuer())
+        .setIssuedAt(list.issuedAt().getEpochSecond())
+        .build();
+  }
+
+  private static SummaryTableVersion message(NodeSummary.TableVersion table) {
+    return SummaryTableVersion.newBuilder()
+        .setTable(table.table())
+        .setVersion(table.version())
+        .setIncomplete(!table.isComplete())
         .build();
   }
 
@@ -201,7 +235,39 @@ final class SummaryCodec {
             .limit(NodeSummary.MAX_LAGS)
             .map(lag -> new NodeSummary.Lag(lag.getMember(), lag.getTransactions()))
             .toList(),
-        message.getSizeLimit());
+        message.getSizeLimit(),
+        message.hasInventory() ? Optional.of(contents(message.getInventory())) : Optional.empty(),
+        revocations(message),
+        tables(message));
+  }
+
+  private static NodeSummary.Tables tables(Summary message) {
+    return new NodeSummary.Tables(
+        message.getTablesList().stream()
+            .limit(NodeSummary.Tables.MAX + 1)
+            .map(it ->
+                new NodeSummary.TableVersion(it.getTable(), it.getVersion(), !it.getIncomplete()))
+            .toList(),
+        message.getListsAllTables());
+  }
+
+  private static NodeSummary.ArchiveContents contents(SummaryArchive message) {
+    return new NodeSummary.ArchiveContents(
+        new Inventory(message.getTransactions(), message.getDigest()),
+        message.getIdle(),
+        message.getSameThrough());
+  }
+
+  private static NodeSummary.Revocations revocations(Summary message) {
+    return new NodeSummary.Revocations(
+        message.getRevocationListsList().stream()
+            .limit(NodeSummary.Revocations.MAX_LISTS)
+            .map(list ->
+                new NodeSummary.RevocationList(
+                    list.getIssuer(),
+                    Instant.ofEpochSecond(Math.clamp(list.getIssuedAt(), 0, MAX_EPOCH_SECOND))))
+            .toList(),
+        message.getRevokedList());
   }
 
   private static NodeSummary.Traffic traffic(SummaryTraffic message) {

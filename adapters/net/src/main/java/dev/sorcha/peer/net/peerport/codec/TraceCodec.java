@@ -21,11 +21,12 @@ final class TraceCodec {
     switch (frame) {
       case Trace.Ask(var id) ->
           out.setAskTrace(AskTrace.newBuilder().setHash(ByteString.copyFrom(id.toBytes())));
-      case Trace.Told(var id, var state, var at, var now, var from) -> {
+      case Trace.Told(var id, var state, var at, var now, var from, var reason) -> {
         ToldTrace.Builder told =
             ToldTrace.newBuilder()
                 .setHash(ByteString.copyFrom(id.toBytes()))
                 .setState(state.number())
+                .setReason(reason)
                 .setNowMicros(micros(now));
         if (state == HopState.HELD) {
           told.setAtMicros(micros(at));
@@ -55,7 +56,8 @@ final class TraceCodec {
         HopState.ofNumber(message.getState()),
         Instant.EPOCH.plus(message.getAtMicros(), ChronoUnit.MICROS),
         Instant.EPOCH.plus(message.getNowMicros(), ChronoUnit.MICROS),
-        from(message.getFrom()));
+        from(message.getFrom()),
+        message.getReason());
   }
 
   private static Optional<PeerId> from(ByteString bytes) throws MalformedMessageException {

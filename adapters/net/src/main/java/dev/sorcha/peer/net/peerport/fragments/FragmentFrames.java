@@ -51,8 +51,8 @@ public final class FragmentFrames {
   }
 
   /**
-   * Parses a hello, fragment or receipt. For other and unreadable messages the result is an empty
-   * frame, and their fields are not parsed.
+   * Parses a hello, a fragment, a receipt or a frame about revocation lists. For other and
+   * unreadable messages the result is an empty frame, and their fields are not parsed.
    */
   public static LinkFrame peek(PeerMessage message) {
     if (message.getMessageType() != MessageType.LINK_FRAME) {
@@ -62,6 +62,7 @@ public final class FragmentFrames {
       int field = message.getPayload().newCodedInput().readTag() >>> 3;
       if (field != LinkFrame.FRAGMENT_FIELD_NUMBER
           && field != LinkFrame.RECEIPT_FIELD_NUMBER
+          && field != LinkFrame.REVOCATION_LISTS_FIELD_NUMBER
           && field != LinkFrame.HELLO_FIELD_NUMBER) {
         return LinkFrame.getDefaultInstance();
       }

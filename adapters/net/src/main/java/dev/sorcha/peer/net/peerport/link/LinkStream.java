@@ -85,6 +85,7 @@ final class LinkStream {
 
   private final PeerClock clock = new PeerClock();
   private final Reassembly fragments = new Reassembly();
+  private final Optional<ListExchange> lists;
 
   /** Whether this node's hello is written. Only the loop's thread uses it. */
   private boolean hasGreeted;
@@ -133,6 +134,11 @@ final class LinkStream {
     this.queue = new OutboundQueue(out, wireBytes, System::nanoTime);
     this.memory = memory.holder(this::held, this::displace);
     this.abort = abort;
+    this.lists =
+        codec
+            .rules()
+            .sharedLists()
+            .map(shared -> new ListExchange(shared, codec.verifier(), this::sendList));
   }
 
   private long held() {
@@ -322,8 +328,11 @@ final class LinkStream {
     }
     if (frame instanceof Frame.Hello && !hasGreeted) {
       hasGreeted = true;
-      return queue.addBarrier(
-          FragmentFrames.offer(messages.getFirst(), fragments.interrupted(), wantsPacing));
+      boolean fitted =
+          queue.addBarrier(
+              FragmentFrames.offer(messages.getFirst(), fragments.interrupted(), wantsPacing));
+      lists.ifPresent(ListExchange::onHelloSent);
+      return fitted;
     }
     if (frame instanceof Frame.Goodbye) {
       return queue.addBarrier(messages.getFirst());
@@ -343,6 +352,23 @@ final class LinkStream {
   /** Shows a renewed certificate. No frame overtakes it, because it may need the new rights. */
   void showCertificate(PeerMessage certificate) {
     queue.addBarrier(certificate);
+  }
+
+  /** Tells the peer of new revocation lists, if there are any. */
+  void offerLists() {
+    lists.ifPresent(ListExchange::offerIfChanged);
+  }
+
+  /** A revocation must not wait behind a backlog of bodies, so it takes the ordinary lane. */
+  private void sendList(PeerMessage message) {
+    onQueued(queue.add(List.of(message), Optional.empty()));
+  }
+
+  private void onLists(LinkFrame frame) {
+    lists
+        .filter(_ -> codec.rules().isKnown(peer))
+        .ifPresent(it -> it.onFrame(frame.getRevocationLists()));
+    onStepped();
   }
 
   void finish() {
@@ -384,6 +410,8 @@ final class LinkStream {
       onFragment(frame.getFragment());
     } else if (frame.hasReceipt()) {
       onReceipt(frame.getReceipt());
+    } else if (frame.hasRevocationLists()) {
+      onLists(frame);
     } else {
       Hello hello = frame.getHello();
       if (hello.getFragments()) {
@@ -391,6 +419,18 @@ final class LinkStream {
         boolean isPaced = hello.hasWantsPacing() && (wantsPacing || hello.getWantsPacing());
         queue.onFragmentsTaken(hello.getInterruptedList(), isPaced);
       }
+      read(message);
+      if (frame.hasHello()) {
+        lists.ifPresent(ListExchange::onHelloReceived);
+      }
+    }
+  }
+
+  private void onReassembled(PeerMessage message) {
+    LinkFrame frame = FragmentFrames.peek(message);
+    if (frame.hasRevocationLists()) {
+      onLists(frame);
+    } else {
       read(message);
     }
   }
@@ -400,7 +440,7 @@ final class LinkStream {
       var whole = fragments.add(fragment);
       queue.confirmFragment();
       memory.update();
-      whole.map(FragmentFrames::message).ifPresentOrElse(this::read, this::onStepped);
+      whole.map(FragmentFrames::message).ifPresentOrElse(this::onReassembled, this::onStepped);
     } catch (ProtocolException misfit) {
       abort(String.valueOf(misfit.getMessage()));
     }

@@ -124,6 +124,11 @@ public final class LinkTable {
     links.values().forEach(link -> link.showCertificate(certificate));
   }
 
+  /** Tells every linked peer of the revocation lists that are new since the last call. */
+  public void offerLists() {
+    links.values().forEach(LinkStream::offerLists);
+  }
+
   /** Ends a batch. */
   public void flush() {
     if (steps.poll().isPresent()) {

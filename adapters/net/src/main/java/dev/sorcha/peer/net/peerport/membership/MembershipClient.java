@@ -2,8 +2,8 @@ package dev.sorcha.peer.net.peerport.membership;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.base.facts.AuthorityLocation;
-import dev.sorcha.peer.core.boundary.DialStage;
 import dev.sorcha.peer.core.boundary.Failure;
+import dev.sorcha.peer.core.link.Ladder;
 import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.net.peerport.Channels;
@@ -237,7 +237,7 @@ public final class MembershipClient {
         carriers
             .remaining()
             .ifPresent(others -> untried.addFirst(new Attempt(others, attempt.upgrades())));
-        if (!attempt.upgrades() && mayRejectHttp2(opened, failed)) {
+        if (!attempt.upgrades() && !Ladder.isFinal(Statuses.stage(false, failed), failure)) {
           untried.add(new Attempt(carriers, true));
         }
       } finally {
@@ -270,14 +270,6 @@ public final class MembershipClient {
       return attempt.upgrades() ? tls.dialPinnedRest(pinned.get()) : tls.dialPinned(pinned.get());
     }
     return attempt.upgrades() ? tls.dialRest(pinned) : tls.dial(pinned);
-  }
-
-  /** Whether the connection was cut or fell silent before the peer had shown its key. */
-  private static boolean mayRejectHttp2(Channels.Opened opened, StatusRuntimeException failed) {
-    Failure.Kind kind = Statuses.failure(failed).kind();
-    return opened.tls().trust().presented().isEmpty()
-        && Statuses.stage(false, failed) == DialStage.HANDSHAKE
-        && (kind == Failure.Kind.UNREACHABLE || kind == Failure.Kind.TIMED_OUT);
   }
 
   private <T> T askInTunnel(TunnelEnd.Opener opener, Function<PeerMembershipBlockingStub, T> call)

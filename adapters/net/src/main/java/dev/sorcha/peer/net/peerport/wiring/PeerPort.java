@@ -324,6 +324,11 @@ public final class PeerPort implements PeerTransport, AutoCloseable {
     links.showCertificate(LinkCodec.certificate(chain));
   }
 
+  /** Offers new revocation lists on all open links. */
+  public void offerRevocationLists() {
+    links.offerLists();
+  }
+
   /** Makes every connection that this node opens. */
   public Connector connector() {
     return connector;

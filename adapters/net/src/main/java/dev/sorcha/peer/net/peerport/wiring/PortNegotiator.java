@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * LinkUpgrade} to gRPC.
  *
  * <p>gRPC builds the pipeline. This class stands before its TLS, and admits or refuses the
- * connection. For REST it removes gRPC's handlers. It uses internal types of gRPC (docs/adr/0019),
- * so tests pin the behaviour that it relies on.
+ * connection. For REST it removes gRPC's handlers. It uses internal types of gRPC
+ * (design/adr/0019), so tests pin the behaviour that it relies on.
  */
 final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
 

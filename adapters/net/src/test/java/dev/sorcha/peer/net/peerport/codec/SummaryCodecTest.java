@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
 import dev.sorcha.peer.core.boundary.Frame;
+import dev.sorcha.peer.core.boundary.Inventory;
 import dev.sorcha.peer.core.boundary.NodeSummary;
 import dev.sorcha.peer.core.boundary.SharedSummary;
 import dev.sorcha.peer.core.model.PeerId;
@@ -44,7 +45,14 @@ final class SummaryCodecTest {
               6,
               Optional.of(new NodeSummary.Traffic(86_400, 900_000_000, 80_000_000, 185_000, 120))),
           List.of(),
-          32_768);
+          32_768,
+          Optional.of(new NodeSummary.ArchiveContents(new Inventory(2_100, -7), true, 2_000)),
+          new NodeSummary.Revocations(
+              List.of(
+                  new NodeSummary.RevocationList("Acme", Instant.parse("2029-01-01T00:00:00Z"))),
+              List.of(-7)),
+          new NodeSummary.Tables(
+              List.of(new NodeSummary.TableVersion(-3, 1_800_000_000_000L, false)), true));
 
   /** One frame of each kind, with every field set. */
   static final List<Frame> FRAMES =
