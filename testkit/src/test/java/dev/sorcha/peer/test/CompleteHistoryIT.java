@@ -16,9 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A node says {@code complete} only if it has the history, and has a finding if it lacks it. */
 @Tag("system")
@@ -77,6 +79,7 @@ final class CompleteHistoryIT {
     TestNode late = network.node(1);
     network.node(0).submitAll(RandomBytes.some(50, 100, 1));
     awaitPruned(late, 50);
+    bringUpToDate(0, 1);
     network.kill(0);
 
     retention.put(2, PRUNING.withHistory(true));
@@ -97,6 +100,25 @@ final class CompleteHistoryIT {
 
   private void awaitPruned(TestNode node, int count) {
     network.await(() -> readerOf(node).firstSequence() > count);
+  }
+
+  /**
+   * A node that was last up to date before something that a newcomer passes over reports a possible
+   * gap. With a real retention it would have to be away for hours, but here a second is enough. A
+   * restart makes the nodes read each other's logs and save the time of that at once.
+   */
+  private void bringUpToDate(int... numbers) {
+    long since = System.currentTimeMillis();
+    IntStream.of(numbers).forEach(network::restart);
+    network.await(
+        () -> IntStream.of(numbers).allMatch(it -> completeUntil(network.node(it)) > since));
+  }
+
+  private static long completeUntil(TestNode node) {
+    return JsonMapper.shared()
+        .readTree(node.dataFolder().resolve("history.json"))
+        .at("/catchUp/completeUntil")
+        .asLong();
   }
 
   private void awaitPhase(TestNode node, String phase) {
