@@ -133,6 +133,8 @@ final class Application implements FeedReader.Listener {
       }
     }
     received.add(row.id());
+    // The node may die before the end of the batch.
+    cursor = row.sequence();
   }
 
   private void onSkipped(NodeHistory.Entry entry) {

@@ -90,6 +90,39 @@ final class NarrowExcusesTest {
     assertBreaks(life, Promise.OUTBOX_KEEPS, "no reachable peer");
   }
 
+  /** The bytes in flight can make an attempt last for minutes. */
+  @Test
+  void refusalJustifiesOneFailedAttemptHoweverLongAgoItCame() {
+    Transcript life =
+        sound(
+            SMALL.with(Mode.VALIDATORS).with(Mode.LARGE_BODIES),
+            script -> {
+              World world = script.lifetime.world;
+              Node refusing = script.start();
+              Node sender = script.start();
+              Node undecided = script.start();
+              undecided.isValidatorDown = true;
+              script.lifetime.workload.submitLarge(sender.running().orElseThrow());
+              Tracked forgery = world.ledger.all.getLast();
+              forgery.isForged = true;
+              script.pass(Duration.ofSeconds(2));
+              script.stop(refusing);
+              script.pass(Duration.ofSeconds(30));
+              var failed =
+                  new Effect.Publish(
+                      new NodeEvent.AttemptFailed(forgery.id(), 1, Duration.ZERO, "refused"));
+
+              pretend(script, sender, failed);
+              assertThat(world.transcript.broken()).isEmpty();
+              pretend(script, sender, failed);
+
+              undecided.isValidatorDown = false;
+              script.restart(refusing);
+            });
+
+    assertBreaks(life, Promise.OUTBOX_KEEPS, "no reachable peer");
+  }
+
   @Test
   void deadLetterNeedsFiveAttempts() {
     Transcript life =

@@ -85,6 +85,7 @@ final class OutboxCheck {
   private final Map<Offer, Long> refusedAt = new HashMap<>();
 
   private final Map<Entry, Integer> failedAttempts = new HashMap<>();
+  private final Map<Entry, Long> failedAt = new HashMap<>();
 
   OutboxCheck(World world) {
     this.world = world;
@@ -285,6 +286,7 @@ final class OutboxCheck {
     if (node.history.destroyedAt.containsKey(tracked.id())
         || by.peers.values().stream().anyMatch(it -> hasFailedToTake(by, it, tracked, attempt))) {
       failedAttempts.merge(new Entry(node, tracked), 1, Integer::sum);
+      failedAt.put(new Entry(node, tracked), now());
     } else {
       world.transcript.violated(
           Promise.OUTBOX_KEEPS,
@@ -294,11 +296,15 @@ final class OutboxCheck {
     }
   }
 
-  /** Time spent offline, or waiting for a peer's disk, does not count. */
+  /**
+   * A refusal counts once, however long the bytes in flight make its attempt. Time spent offline,
+   * or waiting for a peer's disk, does not count.
+   */
   private boolean hasFailedToTake(Heard by, Peer peer, Tracked tracked, Duration attempt) {
     Offer offer = new Offer(by.run.node, peer.id, tracked.id());
     long begunAfter = ago(attempt.plus(REACTION));
-    return refusedAt.getOrDefault(offer, LONG_AGO) > begunAfter
+    long previousFailure = failedAt.getOrDefault(new Entry(by.run.node, tracked), LONG_AGO);
+    return refusedAt.getOrDefault(offer, LONG_AGO) > previousFailure
         || ((peer.heardAt > begunAfter || seemsLegacy(by, peer))
             && peer.cannotStoreUntil != Holdings.NEVER
             && world.everyNode.stream().noneMatch(it -> it.isLeaf && it.keys.contains(peer.id)));
