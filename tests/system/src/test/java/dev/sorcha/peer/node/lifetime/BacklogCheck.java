@@ -52,6 +52,7 @@ final class BacklogCheck {
     Queued next = unsent.remove(id);
     if (next == null
         || next.origin().node != from.node
+        || isRolledBack(next)
         || next.tracked().submissions > 1
         || world.priorities.wasHinted(id)
         || next.tracked().transaction.size() > Frame.MAX_PUSHED_BYTES
@@ -72,5 +73,11 @@ final class BacklogCheck {
     } else if (next.waitsForCopies()) {
       world.transcript.reached(Situation.OFFLINE_BACKLOG_WITH_A_WAIT_FOR_COPIES);
     }
+  }
+
+  /** Such a transaction has left the outbox. The node may get it back from a leaf, and relay it. */
+  private static boolean isRolledBack(Queued queued) {
+    NodeHistory.Entry entry = queued.origin().node.history.latest.get(queued.tracked().id());
+    return entry == null || entry.isUndone || entry.sequence != queued.sequence();
   }
 }
