@@ -478,7 +478,7 @@ public record NodeStatus(
     ANSWERS("answers"),
     /** The peer has a link, but a sign of life is overdue. */
     SILENT("silent"),
-    /** The peer disappeared without a goodbye. */
+    /** The peer disappeared without a goodbye, or this node has restarted soon after that. */
     GONE("gone"),
     /** The peer announced its shutdown. */
     LEFT("left"),

@@ -352,8 +352,8 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ofSeconds(30),
       "Peers are gone",
-      "These peers disappeared without closing their links, so they have crashed or cannot be"
-          + " reached. The node keeps retrying them, and lists them for 72 hours.",
+      "These peers are down or cannot be reached, and this node knows of no clean stop. It keeps"
+          + " retrying them, and lists them for 72 hours.",
       "start these nodes again; 'sorcha-peer peers rm ID' forgets one that does not come back",
       List.of("net.offline", "net.partition-suspected")),
   NET_DEGRADED(

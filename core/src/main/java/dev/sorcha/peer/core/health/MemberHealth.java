@@ -76,10 +76,7 @@ public record MemberHealth(
         }
       }
       case SILENT -> problems.add(MemberProblemCode.SILENT.problem("no sign of life" + since));
-      case GONE ->
-          problems.add(
-              MemberProblemCode.GONE.problem(
-                  "its link broke without a goodbye; no sign of life" + since));
+      case GONE -> problems.add(MemberProblemCode.GONE.problem("no sign of life" + since));
       case LEFT -> problems.add(MemberProblemCode.LEFT.problem("stopped" + since));
       case REVOKED ->
           problems.add(

@@ -20,8 +20,9 @@ public enum MemberProblemCode {
   GONE(
       "member.gone",
       Severity.CRITICAL,
-      "Crashed or unreachable",
-      "Its link to this node broke without a goodbye, and no member has heard from it since.",
+      "Down or unreachable",
+      "No member hears from it, and this node knows of no clean stop. It may have crashed, or been"
+          + " stopped before this node's last start.",
       "start it again; if it is lost, run 'sorcha-peer network remove NAME' on the authority"),
   LEFT(
       "member.left",

@@ -95,7 +95,7 @@ final class NetworkStatusIT {
     assertThat(text.lines()).allMatch(line -> line.length() <= 80);
     assertThat(text.out())
         .startsWith("5 of 7 members need attention")
-        .containsPattern("critical +killed \\w{10}: Crashed or unreachable")
+        .containsPattern("critical +killed \\w{10}: Down or unreachable")
         .containsPattern("critical +cut-off \\w{10}: ")
         .containsPattern("critical +full-disk \\w{10}: Disk is almost full")
         .containsPattern("warning +stuck \\w{10}: A subscriber is stuck\\s+.* billing")

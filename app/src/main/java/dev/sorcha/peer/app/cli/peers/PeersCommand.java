@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
       "slow        online, but its round trip is long",
       "silent      connected, but its last ping is overdue",
       "failing     did not answer: 2/3 are consecutive failures and their limit",
-      "gone        disappeared without a goodbye; the node retries it for 30 days",
+      "gone        lost, and not known to have stopped; retried for 30 days",
       "left        said goodbye when it was stopped",
       "revoked     its authority has revoked its certificate",
       "refused     runs a version that is too old for a link",
