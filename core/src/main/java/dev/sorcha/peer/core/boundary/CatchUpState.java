@@ -56,7 +56,7 @@ public record CatchUpState(
   /** What the logs of others have shown about the full history. The names are saved. */
   public enum HistoryRead {
     NONE,
-    /** The node was restored, and has yet to read a log that it knew before. */
+    /** The node was restored, and has yet to read an unrestored log that it knew before. */
     RESTORED,
     /** The node has caught up with them, so it has everything unless it has passed over some. */
     CAUGHT_UP,

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param losses the server's own gaps in this part of its log
  * @param firstContact present if the server does not know the reader's position
  * @param scope present if the page answers a {@link LeafQuery}
+ * @param isRestored whether the server has yet to show that it has the full history again after a
+ *     restore, so that the end of its log shows nothing either
  */
 @RecordBuilder
 public record PageDetails(
@@ -28,7 +30,8 @@ public record PageDetails(
     List<Omission> omitted,
     List<Loss> losses,
     Optional<FirstContact> firstContact,
-    Optional<LeafScope> scope)
+    Optional<LeafScope> scope,
+    boolean isRestored)
     implements PageDetailsBuilder.With {
 
   public static final int MAX_OMISSIONS = 16;
@@ -48,7 +51,7 @@ public record PageDetails(
       List<Omission> omitted,
       List<Loss> losses,
       Optional<FirstContact> firstContact) {
-    this(run, isLast, pruned, oldAge, omitted, losses, firstContact, Optional.empty());
+    this(run, isLast, pruned, oldAge, omitted, losses, firstContact, Optional.empty(), false);
   }
 
   /** The patterns that a hub applies, if they are not those that its leaf has asked for. */

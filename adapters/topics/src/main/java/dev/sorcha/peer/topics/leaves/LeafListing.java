@@ -77,7 +77,8 @@ final class LeafListing {
               List.of(),
               List.of(),
               Optional.empty(),
-              Optional.of(LeafScope.changedTo(patterns)));
+              Optional.of(LeafScope.changedTo(patterns)),
+              /* isRestored= */ false);
       return new LeafPage(request.after(), List.of(), request.after(), 0, details);
     }
     LeafInterest interest = interestOf(request, patterns);
@@ -259,7 +260,8 @@ final class LeafListing {
             omitted,
             losses,
             contact,
-            request.query().leaf().map(_ -> LeafScope.of(patterns)));
+            request.query().leaf().map(_ -> LeafScope.of(patterns)),
+            /* isRestored= */ false);
     if (isLast) {
       return new LeafPage(start, entries, index.last(), 0, details);
     }

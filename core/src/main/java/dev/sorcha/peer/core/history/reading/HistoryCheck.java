@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
  * <p>A node that has caught up without ever passing over a transaction has it. Any other node must
  * read one log from its beginning to its end in a single run, with nothing left out. A young log
  * would pass that test by being empty, so it must be a complete archive's, or older than this node.
+ * A log shows nothing while its own node has yet to recover from a restore.
  */
 final class HistoryCheck {
   private static final int MAX_PASSES = 1_000;
@@ -49,7 +50,10 @@ final class HistoryCheck {
   private final LinkedHashMap<PeerId, Pass> passes = new LinkedHashMap<>();
   private long storedOld;
 
-  /** Whether a read from an earlier cursor has reached the end of its log in this run. */
+  /** Whether a read has reached the end of a log in this run. */
+  private boolean hasReadLog;
+
+  /** The same for a read from an earlier cursor. */
   private boolean hasReadKnownLog;
 
   HistoryCheck(HistoryConfig config, HistoryState state) {
@@ -84,8 +88,13 @@ final class HistoryCheck {
     }
   }
 
-  void onReadToEnd(PeerId log, Instant now) {
+  void onReadToEnd(PeerId log, boolean isRestored, Instant now) {
+    if (isRestored) {
+      passes.remove(log);
+      return;
+    }
     Pass pass = passes.get(log);
+    hasReadLog = true;
     hasReadKnownLog |= pass == null;
     if (pass != null && !pass.hasReachedEnd()) {
       Duration took = Duration.between(pass.startedAt, now);
@@ -111,7 +120,8 @@ final class HistoryCheck {
   void conclude(boolean areLogsRead) {
     if (passes.keySet().stream().anyMatch(this::hasWhole)) {
       state.onHistoryRead(HistoryRead.WHOLE_LOG);
-    } else if (areLogsRead && (state.historyRead() != HistoryRead.RESTORED || hasReadKnownLog)) {
+    } else if (areLogsRead
+        && (state.historyRead() == HistoryRead.RESTORED ? hasReadKnownLog : hasReadLog)) {
       state.onHistoryRead(HistoryRead.CAUGHT_UP);
     }
   }

@@ -312,6 +312,7 @@ public final class LogReader implements NeighbourLogs {
     for (LogSource source : sources.values()) {
       boolean isArchive = progress.isArchive(source.peer());
       if (source.followedAt().isPresent()
+          && !source.isRestored()
           && (isArchive || !isTransient(source.peer(), now))
           && history.wantsAgain(source.peer(), isArchive, now)) {
         dueRewinds.add(source.peer());

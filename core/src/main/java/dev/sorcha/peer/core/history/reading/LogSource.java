@@ -75,6 +75,9 @@ final class LogSource {
   /** When the last read began that reached the end of the log on this link; empty without one. */
   private Optional<Instant> readAt = Optional.empty();
 
+  /** See {@link PageDetails#isRestored}, as of the latest page. */
+  private boolean isRestored;
+
   /** The pause after the next failed save. Unlike other pauses, no news shortens it. */
   private Duration savePause = Duration.ZERO;
 
@@ -318,6 +321,7 @@ final class LogSource {
     savePause = Duration.ZERO;
     account.onComplete(page, now);
     history.onComplete(peer, page);
+    isRestored = page.details().filter(PageDetails::isRestored).isPresent();
     if (relation != Relation.TRANSIENT) {
       bodyRetries.onPage(page);
     }
@@ -362,10 +366,14 @@ final class LogSource {
     agreedRound = then instanceof Due ? agreedRound : 0;
     readAt = Optional.of(ended.startedAt());
     account.onFinished(ended);
-    history.onReadToEnd(peer, now);
+    history.onReadToEnd(peer, isRestored, now);
     if (fullRead.isPending()) {
       plan(now, 0);
     }
+  }
+
+  boolean isRestored() {
+    return isRestored;
   }
 
   /** Whether a read has reached the end of the log on this link. */

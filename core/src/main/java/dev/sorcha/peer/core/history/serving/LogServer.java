@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.history.serving;
 
 import dev.sorcha.peer.core.boundary.Announcement;
+import dev.sorcha.peer.core.boundary.CatchUpState.HistoryRead;
 import dev.sorcha.peer.core.boundary.Coverage;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Effects;
@@ -245,7 +246,9 @@ public final class LogServer {
                         : new PageDetails.FirstContact(
                             it.start(),
                             it.joinPosition(),
-                            Times.shorter(it.completeAge(), complete))));
+                            Times.shorter(it.completeAge(), complete))),
+            Optional.empty(),
+            state.historyRead() == HistoryRead.RESTORED);
     return new Frame.History.Page(page.after(), old, recent, next, page.end(), details);
   }
 

@@ -596,7 +596,15 @@ final class LogReaderTest {
     var scope = new LeafScope(TopicPatterns.digest(List.of()), Optional.empty(), Optional.empty());
     var details =
         new PageDetails(
-            2, true, List.of(), Duration.ZERO, List.of(), List.of(), first, Optional.of(scope));
+            2,
+            true,
+            List.of(),
+            Duration.ZERO,
+            List.of(),
+            List.of(),
+            first,
+            Optional.of(scope),
+            false);
     send(HUB, 0, List.of(), List.of(), 3, 3, details);
     pass(40);
 

@@ -103,6 +103,40 @@ final class FullHistoryTest {
   }
 
   @Test
+  void restoredArchivesVouchNeitherForEachOtherNorForANewcomer() {
+    Script.check(script -> {
+      script.tolerate(Leniency.NEEDLESS_WARNINGS);
+      Node first = script.startArchive();
+      Node second = script.startArchive();
+      Node intact = script.startArchive();
+      script.submit(intact, 5);
+      script.pass(Script.EXCHANGE);
+      script.takeSnapshot(first);
+      script.takeSnapshot(second);
+      List<Tracked> later = script.submit(intact, 20);
+      script.pass(Script.EXCHANGE);
+      script.stop(intact);
+      script.connectOnly();
+      script.lifetime.faults.restore(first);
+      script.lifetime.faults.restore(second);
+      script.connectAll();
+      Node newcomer = script.startArchive();
+      script.pass(Script.EVICTION);
+      List<Node> lacking = List.of(first, second, newcomer);
+      assertThat(lacking).noneMatch(it -> it.holds(later.getFirst().id()));
+      assertThat(lacking)
+          .extracting(FullHistoryTest::phaseOf)
+          .doesNotContain(HistoryPhase.COMPLETE);
+
+      script.restart(intact);
+      script.pass(Script.EVICTION);
+
+      lacking.forEach(it -> script.awaitAll(it, later));
+      assertThat(lacking).extracting(FullHistoryTest::phaseOf).containsOnly(HistoryPhase.COMPLETE);
+    });
+  }
+
+  @Test
   void archiveIsPartialWhileItCannotStoreOrLooksForWhatALogHasPruned() {
     Script.check(script -> {
       Node archive = script.startArchive();

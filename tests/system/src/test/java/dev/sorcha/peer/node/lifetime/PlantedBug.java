@@ -136,7 +136,8 @@ enum PlantedBug {
                 : details.omitted(),
             this == LOSSES_ARE_NOT_PASSED_ON ? List.of() : details.losses(),
             details.firstContact(),
-            details.scope()));
+            details.scope(),
+            details.isRestored()));
   }
 
   private List<TxId> pruned(Frame.History.Page page, PageDetails details) {

@@ -69,6 +69,7 @@ final class LogCodec {
         HistoryPageDetails.newBuilder()
             .setRun(details.run())
             .setLast(details.isLast())
+            .setRestored(details.isRestored())
             .setPrunedHashes(LinkCodec.digests(details.pruned()))
             .setOldAge(details.oldAge().toMillis());
     for (PageDetails.Omission omission : details.omitted()) {
@@ -137,7 +138,8 @@ final class LogCodec {
                     age(first.getCompleteAge()),
                     first.getFullHistory()))
             : Optional.empty(),
-        LeafReadCodec.decode(message));
+        LeafReadCodec.decode(message),
+        message.getRestored());
   }
 
   static HistoryCursors encode(History.Cursors frame) {
