@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -69,8 +70,8 @@ final class AdmittedKeys {
         .toList();
   }
 
-  boolean isRevoked(PeerId key) {
-    return table.get(key).filter(AdmittedKeys::isRevoked).isPresent();
+  Optional<List<X509Certificate>> revokedChainOf(PeerId key) {
+    return table.get(key).filter(AdmittedKeys::isRevoked).map(KeyRecord::chain);
   }
 
   private static boolean isRevoked(KeyRecord known) {

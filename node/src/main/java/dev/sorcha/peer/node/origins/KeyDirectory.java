@@ -136,12 +136,17 @@ public final class KeyDirectory implements TrustRules.Watcher {
   public void onCertified(List<X509Certificate> chain, Member member) {
     // In a private network, the member list decides.
     if (setup.network().isEmpty()) {
-      boolean wasRevoked = admitted.isRevoked(PeerIds.of(chain.getFirst()));
+      boolean wasRevoked = revokedChainOf(PeerIds.of(chain.getFirst())).isPresent();
       admitted.onCertified(chain, member);
       if (wasRevoked) {
         reportRevoked();
       }
     }
+  }
+
+  @Override
+  public Optional<List<X509Certificate>> revokedChainOf(PeerId key) {
+    return admitted.revokedChainOf(key);
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.sorcha.peer.support.OpenSsl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.Map;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
@@ -139,6 +140,38 @@ final class CompanyAuthorityIT {
 
     sign("two", NEW_KEY + " -keyout @two.key -days 600");
     soon(() -> assertThat(run("two", "health")).contains("security.file-unreadable", "restart"));
+  }
+
+  @Test
+  void revokedRenewalAlsoEndsTheEarlierCertificateOfItsKeyButNoLaterOne() throws Exception {
+    PeerNode one = start("one", LIST);
+    PeerNode out = start("out", "", one);
+    Nodes.awaitReachable(1, one, out);
+    Files.copy(root.resolve("out.pem"), root.resolve("thief.pem"));
+    Files.copy(root.resolve("out.key"), root.resolve("thief.key"));
+    awaitNextSecond();
+    sign("out", "-key @out.key -days 500");
+    soon(() -> assertThat(run("one", "members")).containsPattern("out.example.org .* 499 d"));
+    revoke("out");
+    soon(() -> assertThat(run("one", "members")).containsPattern(REVOKED_ROW));
+    out.close();
+    one.close();
+
+    PeerNode again = start("one", LIST);
+    PeerNode thief = start("thief", "", again);
+
+    soon(() -> assertThat(nodes.read(again, "events")).contains("revoked a later certificate"));
+    assertThat(Nodes.status(again).reachable()).isZero();
+
+    thief.close();
+    sign("out", "-key @out.key -days 100");
+    Nodes.awaitReachable(1, again, start("out", "", again));
+  }
+
+  /** The dates in certificates have no fractions of a second. */
+  private static void awaitNextSecond() {
+    long second = Instant.now().getEpochSecond();
+    soon(() -> assertThat(Instant.now().getEpochSecond()).isGreaterThan(second));
   }
 
   private PeerNode start(String name, String setting, PeerNode... bootstrap) throws Exception {

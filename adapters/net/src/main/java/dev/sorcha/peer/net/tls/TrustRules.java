@@ -68,6 +68,9 @@ public class TrustRules {
      */
     void onCertified(List<X509Certificate> chain, Member member);
 
+    /** Returns the revoked chain that a key is known by, if there is one. Must not block. */
+    Optional<List<X509Certificate>> revokedChainOf(PeerId key);
+
     /** The periodic {@link TrustRules#refresh} has read the files. */
     void onRefreshed(boolean haveRulesChanged);
   }
@@ -352,6 +355,12 @@ public class TrustRules {
 
   private Admission compareNetworks(List<X509Certificate> chain, String named) {
     Admission admission = judge(chain);
+    if (admission instanceof Admitted && precedesRevoked(chain.getFirst())) {
+      return new Refused(
+          Exclusion.REVOKED,
+          "the authority revoked a later certificate of "
+              + chain.getFirst().getSubjectX500Principal().getName());
+    }
     if (!(admission instanceof Admitted(var member)) || named.equals(network)) {
       return admission;
     }
@@ -363,6 +372,18 @@ public class TrustRules {
             ? hasUri || (mode != Mode.OPEN && isListed(PeerIds.of(own)))
             : hasUri && named.equals(certified);
     return fits ? admission : otherNetwork(named);
+  }
+
+  /**
+   * A list names certificates, but a member is its key. Whoever has stolen that may also have the
+   * certificate from before a renewal, which the authority may have forgotten.
+   */
+  private boolean precedesRevoked(X509Certificate shown) {
+    return watcher
+        .flatMap(it -> it.revokedChainOf(PeerIds.of(shown)))
+        .filter(revoked -> revoked.getFirst().getNotBefore().after(shown.getNotBefore()))
+        .filter(revoked -> judge(revoked) instanceof Refused it && it.why() == Exclusion.REVOKED)
+        .isPresent();
   }
 
   private Refused otherNetwork(String named) {

@@ -68,7 +68,9 @@ final class OwnAuthorityIT {
         "-days",
         "30",
         "-copy_extensions",
-        "copyall",
+        "copy",
+        "-ext",
+        "subjectAltName",
         "-out",
         at(name + ".pem"));
   }
