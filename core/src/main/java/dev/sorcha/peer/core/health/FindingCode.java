@@ -619,7 +619,7 @@ public enum FindingCode {
           + " has shown that it has them all.",
       "start or connect a complete archive node, or import an export of one. If the rest is gone"
           + " for good, run 'sorcha-peer dismiss history.incomplete'",
-      List.of()),
+      List.of("disk.low", "storage.failed", "validator.absent")),
   HISTORY_LOST(
       "history.lost",
       Severity.WARNING,

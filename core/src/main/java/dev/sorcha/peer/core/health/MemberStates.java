@@ -85,7 +85,7 @@ final class MemberStates {
     }
     ids.addAll(summaries.keySet());
     peers.forEach((id, peer) -> {
-      if (peer.reachable() || (admitted.isEmpty() && isLinked(id))) {
+      if (peer.reachable() || (admitted.isEmpty() && (isLinked(id) || isMissed(peer)))) {
         ids.add(id);
       }
     });
@@ -93,6 +93,11 @@ final class MemberStates {
       ids.addAll(absent.keySet());
     }
     return ids.stream().map(this::member).map(it -> isRevoked(it) ? revoked(it) : it).toList();
+  }
+
+  /** After a restart, a former peer counts as absent only once it has failed all its checks. */
+  private boolean isMissed(NodeStatus.PeerView peer) {
+    return sharing && peer.lastSeen().isPresent() && peer.failures() > 0;
   }
 
   private boolean isRevoked(MemberHealth member) {

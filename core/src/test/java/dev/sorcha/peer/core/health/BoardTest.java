@@ -47,6 +47,20 @@ final class BoardTest {
   }
 
   @Test
+  void historyThatCannotBeStoredIsAConsequenceOfThat() {
+    var incomplete = new Finding(FindingCode.HISTORY_INCOMPLETE, "incomplete");
+    for (FindingCode code : List.of(FindingCode.DISK_LOW, FindingCode.VALIDATOR_ABSENT)) {
+      var cause = new Finding(code, "cause");
+      var own = new Board();
+      own.look(List.of(cause, incomplete), START);
+
+      assertThat(own.look(List.of(cause, incomplete), START.plusSeconds(20)).verdict().roots())
+          .extracting(Shown::finding)
+          .containsExactly(cause);
+    }
+  }
+
+  @Test
   void hidesConsequencesUnderRootCause() {
     at(0, ALONE, OFFLINE, STUCK);
     HealthVerdict verdict = at(20, ALONE, OFFLINE, STUCK).verdict();

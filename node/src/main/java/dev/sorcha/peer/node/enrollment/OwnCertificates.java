@@ -71,7 +71,7 @@ public final class OwnCertificates {
     Path file = dataDir.resolve("node.crt");
     if (!Files.exists(file)) {
       throw new IOException(
-          file + " is not there; name the node's folder with --data-dir, or start the node once");
+          file + " is not there; add the node's --data-dir and --config, or start the node once");
     }
     return KeyFiles.readCertificates(file).getFirst();
   }

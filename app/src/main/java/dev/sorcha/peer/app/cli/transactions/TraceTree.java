@@ -45,6 +45,10 @@ final class TraceTree {
       return new Part(node, name, trace.held(), trace.here(), trace.peers());
     }
 
+    private Part withIdInName() {
+      return new Part(node, name + " " + Formats.shortId(node), hasIt, here, peers);
+    }
+
     /** Returns the part of a node that does not know the transaction. */
     static Part lacking(String node, String name) {
       return new Part(node, name, false, null, List.of());
@@ -85,8 +89,16 @@ final class TraceTree {
   static List<String> lines(TxId id, List<Part> parts) {
     List<String> lines = new ArrayList<>();
     lines.add("hash  " + id.hex());
-    lines.addAll(rows(parts));
+    lines.addAll(rows(parts.stream().map(it -> distinguished(it, parts)).toList()));
     return lines;
+  }
+
+  /** Nodes on one machine have the same name by default. */
+  private static Part distinguished(Part part, List<Part> all) {
+    boolean isShared =
+        all.stream()
+            .anyMatch(it -> it.name().equals(part.name()) && !it.node().equals(part.node()));
+    return isShared ? part.withIdInName() : part;
   }
 
   /** Returns the same lines without the hash. */

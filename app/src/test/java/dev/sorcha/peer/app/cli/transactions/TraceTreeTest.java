@@ -6,6 +6,7 @@ import dev.sorcha.peer.api.model.HopsJson;
 import dev.sorcha.peer.api.model.TraceJson;
 import dev.sorcha.peer.app.cli.json.Document;
 import dev.sorcha.peer.core.model.PeerNames;
+import dev.sorcha.peer.core.model.TxId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,17 @@ final class TraceTreeTest {
     List<String> lines = new ArrayList<>(TraceTree.rows(parts));
     said.untimed().ifPresent(lines::add);
     return lines.stream().map(line -> line.replaceAll(" {2,}", "  ").strip()).toList();
+  }
+
+  @Test
+  void nodesWithTheSameNameAreShownWithTheirIds() {
+    List<TraceTree.Part> parts =
+        List.of(OWN, TraceTree.Part.lacking(B, "alder"), TraceTree.Part.lacking(C, "cedar"));
+
+    assertThat(TraceTree.lines(TxId.hash(new byte[1]), parts))
+        .anyMatch(line -> line.startsWith("alder " + A.substring(0, 10) + " "))
+        .anyMatch(line -> line.startsWith("alder " + B.substring(0, 10) + " does not have it"))
+        .anyMatch(line -> line.startsWith("cedar does not have it"));
   }
 
   @Test
