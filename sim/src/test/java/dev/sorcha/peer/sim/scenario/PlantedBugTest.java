@@ -2,13 +2,17 @@ package dev.sorcha.peer.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Pushed;
+import dev.sorcha.peer.core.boundary.Statement;
+import dev.sorcha.peer.core.boundary.StatementPage;
 import dev.sorcha.peer.core.guard.LimitsConfig;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.sim.world.Sabotage;
 import dev.sorcha.peer.sim.world.SimulationFailure;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,9 +121,15 @@ class PlantedBugTest {
         new Sabotage() {
           @Override
           public Optional<Frame> onWire(int to, Frame frame) {
-            return frame instanceof Frame.Members.Statements
-                ? Optional.empty()
-                : Optional.of(frame);
+            if (!(frame instanceof Frame.Members.Statements(var page))) {
+              return Optional.of(frame);
+            }
+            // An admission is what ties a member's later key to its first one.
+            List<Statement> rest =
+                page.statements().stream()
+                    .filter(it -> !(it.claim() instanceof Claim.Admission))
+                    .toList();
+            return Optional.of(new Frame.Members.Statements(new StatementPage(rest, page.more())));
           }
         };
     assertThatThrownBy(() -> script.run(sabotage, Runs.silent()))
