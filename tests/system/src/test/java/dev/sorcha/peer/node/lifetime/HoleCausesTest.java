@@ -100,7 +100,7 @@ final class HoleCausesTest {
   }
 
   @Test
-  void messageWaitsForAWitnessAlsoIfTheHubOnceLostItsCopy() {
+  void hubIsAWitnessOfBytesThatReturnedBeforeItsIndexWasRebuilt() {
     check(
         Scenario.small(true, 1),
         script -> {
@@ -119,7 +119,7 @@ final class HoleCausesTest {
           script.pass(Script.EVICTION);
 
           assertThat(shop.history.hasStanding(script.envelopes().getLast())).isTrue();
-          assertThat(deliveries(script, shop)).isEmpty();
+          assertThat(deliveries(script, shop)).containsExactly("1");
         });
   }
 
