@@ -265,7 +265,7 @@ public final class SubscriberRows {
 
   /**
    * The last sequence that no subscriber needs; the largest number if there is none. One that was
-   * suspended by pruning needs nothing.
+   * suspended by pruning still needs what follows its gap.
    */
   public static long neededAfter(Connection on) throws SQLException {
     return Sql.number(
@@ -273,7 +273,7 @@ public final class SubscriberRows {
         "SELECT coalesce(min(CASE WHEN gap_recorded THEN acknowledged"
             + " ELSE max(acknowledged, coalesce(gap_through, 0)) END), "
             + Long.MAX_VALUE
-            + ") FROM subscribers WHERE topics IS NULL AND (suspended_at IS NULL OR gap_recorded)");
+            + ") FROM subscribers WHERE topics IS NULL");
   }
 
   /** Removes a subscriber; returns whether it existed. */

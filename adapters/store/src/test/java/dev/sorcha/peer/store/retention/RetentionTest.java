@@ -326,6 +326,27 @@ final class RetentionTest {
   }
 
   @Test
+  void keepsWhatFollowsTheGapOfASuspendedSubscriberBeyondItsAge() throws Exception {
+    try (OpenStore open = open(OpenStore.bounded(10_000, 1_000))) {
+      open.subscribe("stopped", 0).get();
+      for (int i = 1; i <= 12; i++) {
+        open.store.save(new Change.Keep(body(i), ALICE));
+      }
+      await().atMost(SOON).until(() -> has(open, body(12)));
+      passes(open, Duration.ofSeconds(5));
+      await().atMost(SOON).until(() -> open.store.status().suspended() == 1);
+
+      passes(open, HOUR.multipliedBy(3));
+      passes(open, HOUR);
+      assertThat(has(open, body(12))).isTrue();
+
+      open.store.subscribers().acknowledge("stopped", 12).get();
+      passes(open, Duration.ofSeconds(1));
+      awaitPruned(open, body(12));
+    }
+  }
+
+  @Test
   void suspendsAStoppedSubscriberWhenSpaceIsNeeded() throws Exception {
     try (OpenStore open = open(OpenStore.bounded(10_000, 1_000))) {
       open.subscribe("stopped", 2).get();

@@ -97,7 +97,7 @@ final class IndexPruner {
       TopicBacklog backlog =
           index.backlog(
               "hold of " + reader.name(), MessageSelection.parse(reader.topics()), cursor);
-      needed = reader.suspended() ? needed : Math.min(needed, backlog.needsFrom() - 1);
+      needed = Math.min(needed, backlog.needsFrom() - 1);
       long known =
           Math.max(reader.prunedAtStart(), reader.gap().map(Subscriber.Gap::through).orElse(0L));
       if (backlog.prunedThrough() > Math.max(cursor, known)
