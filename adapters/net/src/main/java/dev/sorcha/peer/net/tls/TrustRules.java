@@ -379,9 +379,10 @@ public class TrustRules {
    * certificate from before a renewal, which the authority may have forgotten.
    */
   private boolean precedesRevoked(X509Certificate shown) {
+    Instant start = shown.getNotBefore().toInstant();
     return watcher
         .flatMap(it -> it.revokedChainOf(PeerIds.of(shown)))
-        .filter(revoked -> revoked.getFirst().getNotBefore().after(shown.getNotBefore()))
+        .filter(revoked -> revoked.getFirst().getNotBefore().toInstant().isAfter(start))
         .filter(revoked -> judge(revoked) instanceof Refused it && it.why() == Exclusion.REVOKED)
         .isPresent();
   }
