@@ -223,7 +223,9 @@ final class LogAccount {
     // A restored log leaves out records that this node may have read before.
     var leftOut = new SkippedRange(peer, reached.at(first.start()), since);
     boolean wasRead = cursors.of(peer).filter(it -> GapRule.covers(it, leftOut)).isPresent();
-    if (hasPassedOver && !wasRead && !state.times().firstStartTime().isBefore(since)) {
+    // A member that has caught up passes over nothing by date. It settles the range below instead.
+    boolean predates = trustedDates && !state.times().firstStartTime().isBefore(since);
+    if (hasPassedOver && !wasRead && predates) {
       state.times().onPassedOver(since);
     }
     // An unknown neighbour that began after this node was last up to date may lack transactions

@@ -566,6 +566,30 @@ final class LogReaderTest {
     assertThat(state.times().completeSince().isPresent()).isEqualTo(isPassedOver);
   }
 
+  /** Older nodes doubt a member that says it has passed over transactions, so that must be true. */
+  @ParameterizedTest
+  @CsvSource({"500, 0", "498, 1"})
+  void memberThatHasCaughtUpPassesOverNothingThatALaterLogLeavesOut(long covered, int losses) {
+    link(HUB);
+    var vouched =
+        new Frame.History.SharedCursor(OTHER, new LogPosition(1, covered), 0, Duration.ZERO);
+    reader.onCursors(HUB, new Frame.History.Cursors(0, FOREVER, List.of(), List.of(vouched)), now);
+    page(HUB, List.of(), List.of());
+    assertThat(state.times().hasCaughtUp()).isTrue();
+    reader.onPeerDown(HUB, now, out);
+
+    link(OTHER);
+    var first = new PageDetails.FirstContact(500, 500, Duration.ofSeconds(10));
+    var details =
+        new PageDetails(
+            1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.of(first));
+    send(OTHER, 0, List.of(), List.of(), 500, 500, details);
+    pass(40);
+
+    assertThat(state.times().completeSince().isPresent()).isFalse();
+    assertThat(losses()).hasSize(losses);
+  }
+
   @Test
   void memberThatHasPassedOverNothingIsNoLossToANodeThatHasForgottenItsDates() {
     state.onStarted(savedAt(START.plus(Duration.ofDays(1))), now);
