@@ -29,6 +29,9 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
   private long rewoundAt;
   private boolean hasMoved;
 
+  /** The sequence of the latest delivery that was no retry. */
+  private long lastSequence;
+
   /** Returns the next deliveries, wherever their deadlines are. */
   List<Delivery> take(int max) throws InterruptedException {
     return take(max, max);
@@ -130,6 +133,12 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
       waiting.clear();
       bytes = 0;
     }
+    if (!delivery.isRetry()) {
+      if (delivery.sequence() <= lastSequence) {
+        dropFrom(delivery.sequence());
+      }
+      lastSequence = delivery.sequence();
+    }
     try {
       while (!closed && bytes > 0 && bytes + delivery.bytes().length > MAX_BYTES) {
         wait();
@@ -142,6 +151,15 @@ final class Inbox implements Flow.Subscriber<Delivery>, AutoCloseable {
     waiting.add(delivery);
     bytes += delivery.bytes().length;
     notifyAll();
+  }
+
+  /**
+   * A new stream begins at the subscriber's cursor, and so brings again what is still waiting. The
+   * destination's marks cannot recognise those repeats, because it has neither copy yet.
+   */
+  private void dropFrom(long sequence) {
+    waiting.removeIf(it -> !it.isRetry() && it.sequence() >= sequence);
+    bytes = waiting.stream().mapToLong(it -> it.bytes().length).sum();
   }
 
   @Override

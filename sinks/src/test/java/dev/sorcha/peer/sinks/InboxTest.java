@@ -7,6 +7,7 @@ import dev.sorcha.peer.client.Message;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class InboxTest {
@@ -26,5 +27,33 @@ final class InboxTest {
       assertThat(inbox.take(256, 2)).hasSize(4);
       assertThat(inbox.take(256, 2)).hasSize(2);
     }
+  }
+
+  @Test
+  void whatANewStreamRepeatsWhileTheSinkIsBusyWaitsOnlyOnce() throws Exception {
+    try (Inbox inbox = new Inbox()) {
+      LongStream.of(1, 2, 3, 4, 2, 3, 4, 5, 2, 3).forEach(it -> inbox.onNext(delivery(it)));
+
+      assertThat(inbox.take(256)).map(Delivery::sequence).containsExactly(1L, 2L, 3L);
+    }
+  }
+
+  @Test
+  void retryNeitherDropsNorIsDropped() throws Exception {
+    try (Inbox inbox = new Inbox()) {
+      inbox.onNext(delivery(5));
+      inbox.onNext(delivery(2).withRetry(true));
+      inbox.onNext(delivery(9).withRetry(true));
+      inbox.onNext(delivery(6));
+      inbox.onNext(delivery(6));
+
+      assertThat(List.of(inbox.take(256), inbox.take(256), inbox.take(256), inbox.take(256)))
+          .flatMap(batch -> batch.stream().map(Delivery::sequence).toList())
+          .containsExactly(5L, 2L, 9L, 6L);
+    }
+  }
+
+  private static Delivery delivery(long sequence) {
+    return Delivery.of(sequence, new byte[] {(byte) sequence});
   }
 }
