@@ -15,23 +15,27 @@ import java.util.function.LongSupplier;
  */
 public final class EnvelopePublishers {
 
-  /** The checks may take this much of each second. Further envelopes count as unknown. */
-  static final long MAX_BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  /** In the long run, the checks take a quarter of the time. Further envelopes count as unknown. */
+  private static final int BUSY_FRACTION = 4;
+
+  /**
+   * The limit for unused time that is saved up. A link encodes a backlog much faster than a slow
+   * line carries it, and this is enough for about 8,000 envelopes.
+   */
+  static final long MAX_SAVED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A hub sends the same envelopes to many leaves. A guess. */
   private static final int MAX_REMEMBERED = 1_024;
 
-  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private final LongSupplier nanos;
   private final EnvelopeVerifier verifier = new EnvelopeVerifier();
   private final LinkedHashMap<TxId, Optional<String>> remembered = new LinkedHashMap<>();
-  private long secondBeganAtNanos;
-  private long busyNanos;
+  private long savedNanos = MAX_SAVED_NANOS;
+  private long savedAtNanos;
 
   public EnvelopePublishers(LongSupplier nanos) {
     this.nanos = nanos;
-    this.secondBeganAtNanos = nanos.getAsLong();
+    this.savedAtNanos = nanos.getAsLong();
   }
 
   /** Returns a name for the origin and the application, or empty if they are not certain. */
@@ -40,15 +44,13 @@ public final class EnvelopePublishers {
       return remembered.getOrDefault(transaction.id(), Optional.empty());
     }
     long now = nanos.getAsLong();
-    if (now - secondBeganAtNanos >= SECOND_NANOS) {
-      secondBeganAtNanos = now;
-      busyNanos = 0;
-    }
-    if (busyNanos >= MAX_BUSY_NANOS) {
+    savedNanos = Math.min(MAX_SAVED_NANOS, savedNanos + (now - savedAtNanos) / BUSY_FRACTION);
+    savedAtNanos = now;
+    if (savedNanos <= 0) {
       return Optional.empty();
     }
     Optional<String> publisher = check(transaction);
-    busyNanos += nanos.getAsLong() - now;
+    savedNanos -= nanos.getAsLong() - now;
     remembered.put(transaction.id(), publisher);
     if (remembered.size() > MAX_REMEMBERED) {
       remembered.pollFirstEntry();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -53,17 +54,31 @@ final class EnvelopePublishersTest {
   }
 
   @Test
-  void checksTakeOnlyAPartOfEachSecond() {
+  void burstOfChecksUsesTheTimeThatWasSavedUpToALimit() {
+    nanos += TimeUnit.HOURS.toNanos(1);
+    stepNanos = TimeUnit.MILLISECONDS.toNanos(50);
+
+    // Each check takes 50 ms, and the 100 ms from one to the next save 25 ms.
+    assertThat(envelopes(50).takeWhile(it -> publishers.publisherOf(it).isPresent())).hasSize(40);
+  }
+
+  @Test
+  void checksTakeAQuarterOfTheTimeInTheLongRun() {
     Transaction first = envelope("ship", "sensor.1", "engine");
     Transaction second = envelope("ship", "sensor.2", "engine");
-    stepNanos = EnvelopePublishers.MAX_BUSY_NANOS;
+    stepNanos = 2 * EnvelopePublishers.MAX_SAVED_NANOS;
     assertThat(publishers.publisherOf(first)).isPresent();
     stepNanos = 0;
 
+    nanos += 2 * EnvelopePublishers.MAX_SAVED_NANOS;
     assertThat(publishers.publisherOf(second)).isEmpty();
     assertThat(publishers.publisherOf(first)).as("remembered").isPresent();
 
-    nanos += TimeUnit.SECONDS.toNanos(1);
+    nanos += TimeUnit.MILLISECONDS.toNanos(1);
     assertThat(publishers.publisherOf(second)).isPresent();
+  }
+
+  private static Stream<Transaction> envelopes(int count) {
+    return IntStream.range(0, count).mapToObj(it -> envelope("ship", "sensor." + it, "engine"));
   }
 }
