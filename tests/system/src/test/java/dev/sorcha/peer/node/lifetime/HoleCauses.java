@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks that one node passes over no envelope without a cause, and calls none late that it has not
@@ -52,7 +53,11 @@ final class HoleCauses {
   }
 
   boolean predatesTheIndex(SignedEnvelope envelope) {
-    return envelope.signedAt < indexLostAt;
+    return wasIndexLostAfter(envelope.signedAt);
+  }
+
+  boolean wasIndexLostAfter(long nanos) {
+    return nanos < indexLostAt;
   }
 
   void onImported() {
@@ -105,16 +110,27 @@ final class HoleCauses {
 
   /** The envelope that gave an earlier one up may be lost before its place can be read. */
   private boolean isHiddenByALoss(SignedEnvelope earlier, SignedEnvelope next) {
+    return lostBetween(earlier, next).findAny().isPresent();
+  }
+
+  private Stream<SignedEnvelope> lostBetween(SignedEnvelope earlier, SignedEnvelope next) {
     return world.messaging.before(next).stream()
         .filter(it -> it != earlier && it.follows(earlier) && index.slotOf(it).isEmpty())
-        .anyMatch(it -> lossHere(it).isPresent());
+        .filter(it -> lossHere(it).isPresent());
   }
 
   private void giveUp(SignedEnvelope lacking, SignedEnvelope next, Placement placement) {
     if (repeatsAnAcknowledgedDecision(lacking, next)) {
       return;
     }
-    long overtakenAt = world.holdings.copies(node, next.tracked).getFirst().storedAt;
+    // A timer runs from the first envelope that waited, even if that is pruned before its turn.
+    Stream<SignedEnvelope> lost =
+        world.scenario.isPrivate() ? Stream.empty() : lostBetween(lacking, next);
+    long overtakenAt =
+        Stream.concat(Stream.of(next), lost)
+            .mapToLong(it -> world.holdings.copies(node, it.tracked).getFirst().storedAt)
+            .min()
+            .orElseThrow();
     Optional<MessageExcuse> cause = causeOfHole(lacking, overtakenAt, placement.beganEarlier());
     givenUp.put(lacking, cause.orElse(MessageExcuse.UNEXPLAINED));
     if (cause.isEmpty()) {

@@ -348,6 +348,7 @@ final class IndexRecord {
     }
   }
 
+  /** A rebuild can end before its notices are committed, so the status alone would miss them. */
   private void readNoticesThrough(TopicIndex index, long position) {
     for (Gap notice : index.notices()) {
       if (observedThrough < notice.through() && notice.through() <= position) {
@@ -356,7 +357,10 @@ final class IndexRecord {
               judge(notice);
               slot.restates =
                   Optional.of(notice.cause())
-                      .filter(it -> isRebuilding || (it == Gap.Cause.DAMAGED && isReadAgain(slot)));
+                      .filter(it ->
+                          isRebuilding
+                              || (!it.isCertain() && holes.wasIndexLostAfter(gapsChangedAt))
+                              || (it == Gap.Cause.DAMAGED && isReadAgain(slot)));
             });
       }
     }
