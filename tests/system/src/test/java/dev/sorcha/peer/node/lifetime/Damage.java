@@ -4,6 +4,7 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.model.Chunk;
 import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.store.delivery.CursorGuard;
 import dev.sorcha.peer.store.engine.SimulatedStore;
 import dev.sorcha.peer.store.engine.TransactionStore;
 import java.nio.file.Path;
@@ -159,9 +160,10 @@ final class Damage {
       return;
     }
     int at = world.random.nextInt(content.length());
-    world.transcript.note(
-        "%s: %s at %d of %d in %s",
-        node, kind, at, content.length(), node.disk.folder.relativize(file));
+    // That file has a random number as text, so its length differs between two runs of one seed.
+    String place =
+        file.endsWith(CursorGuard.FILE) ? "" : " at %d of %d".formatted(at, content.length());
+    world.transcript.note("%s: %s%s in %s", node, kind, place, node.disk.folder.relativize(file));
     switch (kind) {
       case FLIPPED_BIT ->
           content.setCharAt(at, (char) (content.charAt(at) ^ (1 << world.random.nextInt(8))));
