@@ -95,7 +95,7 @@
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.error-prone>2.54.0</version.error-prone>
     <!-- The version that applications inherit from gRPC and Gson. -->
-    <version.error-prone-annotations>2.54.0</version.error-prone-annotations>
+    <version.error-prone-annotations>2.51.0</version.error-prone-annotations>
     <version.google-java-format>2.0.0</version.google-java-format>
     <version.grpc>1.86.0</version.grpc>
     <version.commons-compress>1.28.0</version.commons-compress>

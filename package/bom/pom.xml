@@ -35,7 +35,7 @@
     <!-- DependantIT compares these with the parent of the other modules. -->
     <version.accp>2.5.0</version.accp>
     <version.bouncycastle>1.87</version.bouncycastle>
-    <version.error-prone-annotations>2.54.0</version.error-prone-annotations>
+    <version.error-prone-annotations>2.51.0</version.error-prone-annotations>
     <version.grpc>1.86.0</version.grpc>
     <version.gson>2.15.0</version.gson>
     <version.jackson>3.3.1</version.jackson>
