@@ -51,8 +51,17 @@ public final class Damage {
     }
   }
 
+  /** Sets the listener. What was found before becomes suspect, so that it learns of that too. */
   public void reportTo(Listener next) {
-    var _ = locked(() -> listener = next);
+    var _ =
+        locked(() -> {
+          found.addAndGet(-damaged.size());
+          for (OptionalLong at = damaged.after(0); at.isPresent(); at = damaged.after(0)) {
+            damaged.remove(at.getAsLong());
+            suspects.add(at.getAsLong());
+          }
+          return listener = next;
+        });
   }
 
   /** Tells the listener if nothing is damaged. */

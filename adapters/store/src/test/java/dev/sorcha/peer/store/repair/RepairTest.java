@@ -237,6 +237,26 @@ final class RepairTest {
     }
   }
 
+  /** The start reads what follows a restore's gap, before the repair has begun. */
+  @Test
+  void damageRightAfterARestoreIsAGap() throws Exception {
+    fill(10);
+    long jump;
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+      open.store.jumps().afterRollback();
+      jump = open.store.jumps().through();
+      open.keep(body(11), ALICE);
+      open.keep(body(12), ALICE);
+    }
+    Files.delete(segment(jump + 1));
+
+    try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+      assertThat(gaps(open))
+          .containsExactly(
+              new Gap(10, jump, Gap.Cause.RESTORED), new Gap(jump, jump + 2, Gap.Cause.DAMAGED));
+    }
+  }
+
   @Test
   void readersWaitForARepairUnlessNoPeerCanHelp() throws Exception {
     fill(25);
