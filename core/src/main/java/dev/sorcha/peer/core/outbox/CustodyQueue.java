@@ -304,6 +304,17 @@ public final class CustodyQueue {
   }
 
   /**
+   * Like {@link #onPeerUp}, for a peer that has dropped what it was told while it could not store.
+   * Those attempts have put their entries behind later ones, which would wait for their fetch.
+   */
+  public List<Announcement> onPeerCanStore(PeerId peer, Instant now) {
+    onBusy(peer, now);
+    List<Announcement> untold = onPeerUp(peer);
+    lanes.sortReady();
+    return untold;
+  }
+
+  /**
    * Whether a new peer ends a wait or a pause: it may take the transaction. After a restart no peer
    * counts as new, and a pause continues.
    */

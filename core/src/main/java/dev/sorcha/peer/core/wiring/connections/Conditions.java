@@ -92,8 +92,7 @@ public final class Conditions {
     unable.remove(peer);
     knownPeers.forget();
     if (links.reachable().contains(peer)) {
-      outbox.custody().onBusy(peer, now);
-      outbox.custody().onPeerUp(peer).forEach(what -> gossip.onRetried(what, peer));
+      outbox.custody().onPeerCanStore(peer, now).forEach(what -> gossip.onRetried(what, peer));
     }
   }
 
