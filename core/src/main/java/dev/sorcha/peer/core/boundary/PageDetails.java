@@ -64,7 +64,8 @@ public record PageDetails(
    *
    * @param age none of them is younger
    * @param source the peer from whose log the server fetched them late, if it did
-   * @param sourceThrough none of them lies after this position of that log; 0 if it is unknown
+   * @param sourceThrough none of them lies after this position of that log, or of the server's
+   *     without a source; 0 if it is unknown
    */
   public record Omission(Duration age, Optional<PeerId> source, long sourceThrough) {}
 

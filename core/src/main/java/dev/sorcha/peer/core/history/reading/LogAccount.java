@@ -199,7 +199,10 @@ final class LogAccount {
               .source()
               .map(log -> new SkippedRange.Copy(log, omission.sourceThrough(), newest));
       skip(
-          new SkippedRange(peer, reached, copy.isPresent() ? page.arrivedAt() : newest, copy), now);
+          copy.isPresent()
+              ? new SkippedRange(peer, reached, page.arrivedAt(), copy)
+              : new SkippedRange(peer, endOf(omission), newest),
+          now);
     }
     for (Loss loss : details.losses()) {
       if (cursors.covers(loss, now)) {
@@ -213,6 +216,12 @@ final class LogAccount {
         cursors.passOver(peer, reached.at(loss.position()));
       }
     }
+  }
+
+  /** A neighbour's cursor may cover the omitted records of a page without the rest of it. */
+  private LogPosition endOf(PageDetails.Omission omission) {
+    long through = omission.sourceThrough();
+    return through > 0 && through < reached.position() ? reached.at(through) : reached;
   }
 
   private void onFirstContact(PageDetails.FirstContact first, ReadPage page, Instant now) {

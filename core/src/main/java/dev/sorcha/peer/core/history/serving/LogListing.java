@@ -66,7 +66,9 @@ public final class LogListing {
     long start =
         Math.max(forgotten, known.orElseGet(() -> startAt.map(this::lastBefore).orElse(0L)));
     Map<Optional<PeerId>, Instant> omitted = new LinkedHashMap<>();
+    long omittedThrough = 0;
     if (known.isPresent() && known.getAsLong() < forgotten) {
+      omittedThrough = forgotten;
       omitted.put(Optional.empty(), storedBy(forgotten));
     }
 
@@ -90,6 +92,7 @@ public final class LogListing {
       if ((source.isPresent() || !isCursorRecent)
           && limit.filter(firstSeen::isBefore).isPresent()) {
         omitted.merge(source, firstSeen, Times::later);
+        omittedThrough = source.isEmpty() ? next : omittedThrough;
       } else if (query.wantsHistory() || !log.isWithheld(next)) {
         entries.add(entry);
         bytes += size;
@@ -104,7 +107,10 @@ public final class LogListing {
 
     Instant oldAt = storedBy(next - 1);
     List<PageDetails.Omission> omissions = new ArrayList<>();
-    omitted.forEach((source, at) -> omissions.add(new PageDetails.Omission(ageOf(at), source, 0)));
+    for (var it : omitted.entrySet()) {
+      long through = it.getKey().isEmpty() ? omittedThrough : 0;
+      omissions.add(new PageDetails.Omission(ageOf(it.getValue()), it.getKey(), through));
+    }
     // Positions jump at a crash or a restore, and the cursor of a reader must pass the jump.
     next = remaining == 0 ? Math.max(next, last) : next;
     Optional<PageDetails.FirstContact> firstContact =

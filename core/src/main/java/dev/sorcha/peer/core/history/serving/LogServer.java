@@ -253,7 +253,8 @@ public final class LogServer {
   }
 
   private PageDetails.Omission withSourcePosition(PageDetails.Omission omission) {
-    long through = omission.source().map(state.cursors()::copiedThrough).orElse(0L);
+    long through =
+        omission.source().map(state.cursors()::copiedThrough).orElse(omission.sourceThrough());
     return new PageDetails.Omission(omission.age(), omission.source(), through);
   }
 

@@ -727,6 +727,26 @@ final class LogReaderTest {
     assertThat(losses()).containsExactly(new NodeEvent.TransactionsLost(OTHER, 0, false));
   }
 
+  @ParameterizedTest
+  @CsvSource({"60, false", "61, true", "0, true"})
+  void omittedRecordsAreJudgedByTheirEndAndNotByThatOfTheirPage(long through, boolean isLoss) {
+    state.times().onCaughtUp();
+    link(OTHER);
+    page(OTHER, List.of(), List.of());
+    state.cursors().vouch(OTHER, Cursor.indirect(new LogPosition(1, 60), 0, OptionalInstant.NONE));
+    reader.plan(OTHER, now);
+    pass(1);
+
+    var omitted = List.of(new PageDetails.Omission(Duration.ZERO, Optional.empty(), through));
+    var details =
+        new PageDetails(1, true, List.of(), Duration.ZERO, omitted, List.of(), Optional.empty());
+    send(OTHER, 0, List.of(), List.of(), 100, 100, details);
+    pass(40);
+
+    assertThat(losses()).hasSize(isLoss ? 1 : 0);
+    assertThat(hasCursorAt(OTHER, 100)).isTrue();
+  }
+
   @Test
   void omittedRecordsAreNoLossOnceTheLogThatTheyCameFromIsRead() {
     link(HUB);

@@ -9,9 +9,11 @@ import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogQuery;
+import dev.sorcha.peer.core.boundary.PageDetails;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -34,6 +36,24 @@ final class LogListingTest {
     assertThat(before.entries()).hasSize(4);
     assertThat(after.details().oldAge()).hasHours(14);
     assertThat(after.entries()).hasSize(6);
+  }
+
+  @Test
+  void omissionSaysWhereItEndsWithinItsPage() {
+    var bodies = IntStream.range(0, 10).mapToObj(i -> Samples.tx("body " + i)).toList();
+    var log = new ListedLog(bodies, START, Set.of(5L, 6L, 7L, 8L, 9L, 10L));
+    Instant now = START.plusSeconds(600);
+    LogQuery query =
+        Samples.query(log.run(), Duration.ZERO)
+            .withSentAt(now)
+            .withIsCursorRecent(false)
+            .withMaxAge(Optional.of(Duration.ofSeconds(1)));
+
+    HistoryPage page = new LogListing(log, now).page(new Frame.History.Ask(1, query));
+
+    assertThat(page.next()).isEqualTo(10);
+    assertThat(page.details().omitted())
+        .containsExactly(new PageDetails.Omission(Duration.ofSeconds(600), Optional.empty(), 4));
   }
 
   @Test
