@@ -65,14 +65,11 @@ final class GapCauses {
             .anyMatch(it -> it.isNeeded() && it.node() != node && !it.node().isLeaf);
   }
 
-  /** A hub's leaves read its index, which lacks an envelope that was pruned before its turn. */
+  /** A hub's leaves read its index, which cannot tell what was pruned before its turn. */
   private boolean hasPrunedUnread(PeerId key) {
     return world.everyNode.stream()
         .filter(hub -> hub.keys.contains(key))
-        .anyMatch(hub ->
-            world.messaging.signed().stream()
-                .filter(it -> world.holdings.wasPruned(hub, it.tracked))
-                .anyMatch(it -> world.messaging.indexOf(hub).slotOf(it).isEmpty()));
+        .anyMatch(hub -> world.messaging.indexOf(hub).hasPassedPruned);
   }
 
   private boolean lacksWhatIsGone(Node node) {

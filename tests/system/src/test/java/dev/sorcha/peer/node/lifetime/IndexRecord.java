@@ -85,6 +85,9 @@ final class IndexRecord {
   /** How often a fault has cost the node its index. */
   int losses;
 
+  /** Whether the index has had cause for a notice of pruned records, envelopes or not. */
+  boolean hasPassedPruned;
+
   private final World world;
   private final Node node;
   private final Map<SignedEnvelope, Slot> latest = new LinkedHashMap<>();
@@ -446,6 +449,7 @@ final class IndexRecord {
           case DAMAGED -> isGapOfLog || unindexedCopies().anyMatch(it -> !it.isHeld());
           case LOST, RESTORED, ABSENT, TOO_LARGE -> isGapOfLog;
         };
+    hasPassedPruned |= hasCause && notice.cause() == Gap.Cause.PRUNED;
     if (!hasCause) {
       world.transcript.warnedNeedlessly(
           "%s tells the readers of all topics of %s; its log has %s", node, notice, logGaps);

@@ -171,9 +171,13 @@ final class World {
     }
   }
 
-  /** Whether a new node may join now. */
+  /**
+   * Whether a new node may join now. In a mild life it must not forget IDs while it fetches the
+   * history, because its neighbours would lag by more than its memory.
+   */
   boolean hasRoomForANewcomer() {
     return nodes.size() < Scenario.MAX_NODES
+        && !(scenario.isPaced() && ledger.all.size() > scenario.ids())
         && !(scenario.has(Mode.MILD)
             && nodes.stream()
                 .anyMatch(it -> holdings.copies(it).stream().anyMatch(Holdings.Copy::isPruned)));
