@@ -95,6 +95,10 @@ final class TableCheck {
   private static final class View {
     final Values values;
     final Map<Node, Table> tables = new HashMap<>();
+
+    /** When a change under an origin's new key last replaced its table. */
+    final Map<Node, Long> replacedAt = new HashMap<>();
+
     long changeCount = -1;
 
     View(Values values) {
@@ -266,6 +270,9 @@ final class TableCheck {
     Optional<Values.Content> read = view.values.read(new TableId(Tables.TOPIC, origin.firstId()));
     Table before = view.tables.remove(origin);
     if (read.isEmpty()) {
+      if (before != null && hasIndexedChangeOfANewKey(run.node, origin, before)) {
+        view.replacedAt.put(origin, world.simulation.nanos());
+      }
       return;
     }
     Table table = read.get().table();
@@ -303,6 +310,13 @@ final class TableCheck {
       countIf(table.isComplete() && run.node.isLeaf, Event.COMPLETE_AT_A_LEAF);
       countIf(table.isComplete() && origin.isLeaf, Event.COMPLETE_FROM_A_LEAF);
     }
+  }
+
+  /** The old key's values may be a thief's, so they go although no snapshot has come. */
+  private boolean hasIndexedChangeOfANewKey(Node node, Node origin, Table table) {
+    return ownOf(origin).signed.stream()
+        .filter(it -> it.isChange() && !it.key().equals(table.signer()))
+        .anyMatch(it -> world.messaging.indexOf(node).hasStanding(it.envelope()));
   }
 
   private static String jsonOf(Map<String, String> values) {
@@ -364,7 +378,8 @@ final class TableCheck {
   private void checkFollows(NodeRun run, View view, Node origin) {
     Table table = view.tables.get(origin);
     long due = world.simulation.nanos() - APPLY_TIME.toNanos();
-    if (ownOf(run.node).isFileDamaged || run.startedAt > due) {
+    if (ownOf(run.node).isFileDamaged
+        || Math.max(run.startedAt, view.replacedAt.getOrDefault(origin, 0L)) > due) {
       return;
     }
     for (Signed signed : ownOf(origin).signed.reversed()) {
