@@ -411,11 +411,23 @@ final class Faults {
   private void changeHub(Node branch) {
     List<Node> hubs = world.hubs();
     if (world.scenario.hubs() == 2 && hubs.size() > 1 && !branch.isDialable) {
-      branch.onlyHub = hubs.get(branch.onlyHub == hubs.getFirst() ? 1 : 0);
+      Node hub = hubs.get(branch.onlyHub == hubs.getFirst() ? 1 : 0);
+      if (cannotKnow(branch, hub)) {
+        return;
+      }
+      branch.onlyHub = hub;
       world.transcript.note("%s reaches only %s", branch, branch.onlyHub);
       branch.disturbedAt = world.simulation.nanos();
       world.network.sidesChanged();
     }
+  }
+
+  /** A node learns of a hub at its start, or from a peer after the hub has joined. */
+  private boolean cannotKnow(Node branch, Node hub) {
+    long joinedAt = hub.history.joinedAt;
+    return branch.running().filter(it -> it.startedAt < joinedAt).isPresent()
+        && world.nodes.stream()
+            .noneMatch(it -> world.contacts.met(branch, it, joinedAt, world.simulation.nanos()));
   }
 
   private void join() {

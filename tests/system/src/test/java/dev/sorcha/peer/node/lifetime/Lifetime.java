@@ -298,6 +298,8 @@ final class Lifetime {
 
   private void awaitOutboxes() {
     for (int i = 0; i < MAX_DRAIN_WAITS && isAnyOutboxWaiting(); i++) {
+      // A hub slows a flooding leaf down until its subscribers have caught up.
+      world.messaging.read();
       world.simulation.run(CALM);
     }
   }
