@@ -59,7 +59,8 @@ record ReadLimits(
     if (state.cursors().isRecent(log) || config.wantsFullHistory()) {
       return horizon.stored();
     }
-    OptionalInstant covered = state.cursors().vouchedUntil(log, reached);
+    // The log counts the age from the request's arrival, and a read waits no longer than this.
+    OptionalInstant covered = state.cursors().vouchedUntil(log, reached).minus(config.silence());
     return covered.atMost(horizon.recent()).atLeast(horizon.stored());
   }
 

@@ -923,6 +923,23 @@ final class LogReaderTest {
     endBatch();
   }
 
+  /** The log counts an age from the request's arrival, and would omit what follows the cursor. */
+  @Test
+  void limitThatANeighboursCursorSetsAllowsForTheTimeOnTheWay() {
+    now = START.plus(Duration.ofDays(3));
+    var horizon = new LogMemory.Horizon(START, START, now.minus(Duration.ofHours(1)));
+    measure(new LogMemory(1_000, 500, Optional.of(horizon)));
+    state.onComplete(now);
+    Duration age = Duration.ofHours(2);
+    var vouched = Cursor.indirect(new LogPosition(1, 60), 0, OptionalInstant.of(now.minus(age)));
+    state.cursors().vouch(OTHER, vouched);
+
+    link(OTHER);
+
+    assertThat(lastAskTo(OTHER).query().maxAge().orElseThrow())
+        .isBetween(age.plusSeconds(1), age.plusMinutes(1));
+  }
+
   /** The neighbour may come from the other side of a partition that nobody has noticed. */
   @Test
   void upToDateNodeOfALargeOpenNetworkAsksAsFarBackAsItRemembers() {
