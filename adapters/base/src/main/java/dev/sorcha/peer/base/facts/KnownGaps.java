@@ -66,11 +66,18 @@ public record KnownGaps(List<Entry> all, long repairs, List<Gap> skipped) {
       Optional<Gap> gap = blocking(cursor, next);
       if (gap.isPresent() || (isStale && next > cursor + 1)) {
         boolean mustWait = i == 0 && (isStale || isAwaitingRepair(gap.orElseThrow()));
-        return new Step(i, i > 0 || mustWait ? Optional.empty() : gap, mustWait);
+        Optional<Gap> told =
+            i > 0 || mustWait ? Optional.empty() : gap.map(it -> withEarlier(accepted, it));
+        return new Step(i, told, mustWait);
       }
       cursor = Math.max(cursor, next);
     }
     return new Step(rows.size(), Optional.empty(), false);
+  }
+
+  /** A reader resumes at the end of a gap, so that must include any possible gap before it. */
+  private Gap withEarlier(long cursor, Gap gap) {
+    return notice(cursor, gap.through() + 1).map(gap::span).orElse(gap);
   }
 
   /** Returns the gap between a cursor and the first sequence from which on nothing was pruned. */

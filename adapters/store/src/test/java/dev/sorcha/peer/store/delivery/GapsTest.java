@@ -3,6 +3,7 @@ package dev.sorcha.peer.store.delivery;
 import static dev.sorcha.peer.base.facts.Gap.Cause.ABSENT;
 import static dev.sorcha.peer.base.facts.Gap.Cause.DAMAGED;
 import static dev.sorcha.peer.base.facts.Gap.Cause.LOST;
+import static dev.sorcha.peer.base.facts.Gap.Cause.RESTORED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.base.facts.Gap;
@@ -88,6 +89,16 @@ final class GapsTest {
 
     assertThat(step(beforeTheRead, 2, 4).mustWait()).isTrue();
     assertThat(step(gaps.known(), 2, 3, 4).readable()).isEqualTo(2);
+  }
+
+  /** A reader resumes at the end of the gap, and would never hear of what lay before it. */
+  @Test
+  void gapThatStopsAReaderIncludesThePossibleGapBeforeIt() {
+    gaps.add(1, 2, RESTORED);
+    gaps.add(2, 3, DAMAGED);
+
+    assertThat(step(gaps.known(), 1, 4).gap()).contains(new Gap(1, 3, DAMAGED));
+    assertThat(step(gaps.known(), 2, 4).gap()).contains(new Gap(2, 3, DAMAGED));
   }
 
   /** Judges a read of a log that ends with sequence 4. */
