@@ -104,7 +104,7 @@ public enum FindingCode {
       Duration.ZERO,
       "Stored data was damaged",
       "It is repaired, or has been pruned since. Whatever was replaced is in tx_queue.db.damaged.",
-      "check the disk, then delete the folder tx_queue.db.damaged",
+      "check the disk, then delete the folder tx_queue.db.damaged if there is one",
       List.of()),
   DISK_FILLING(
       "disk.filling",

@@ -77,7 +77,7 @@ public final class TransactionRules {
       found.add(
           new Finding(
               FindingCode.SUBSCRIBER_SUSPENDED,
-              Text.count(suspended, "subscriber") + " stopped reading and missed transactions"));
+              Text.count(suspended, "subscriber") + " missed transactions"));
     }
     lagging(facts.storage().backlogs()).ifPresent(found::add);
     rejected(facts.messages()).ifPresent(found::add);

@@ -72,6 +72,15 @@ final class SuspendedSubscriberIT {
   }
 
   @Test
+  void damageThatIsRepairedSinceIsNotCalledPruning() throws Exception {
+    subscriptions.begin(ShareOwner.EMBEDDED, "late", OptionalLong.of(4)).close();
+    node.store.subscribers().suspend("late", new Gap(4, 5, Gap.Cause.DAMAGED)).join();
+
+    assertThat(client.get("/api/v1/transactions/stream?subscriber=late").body())
+        .contains("is repaired", "\"cause\":\"damaged\"");
+  }
+
+  @Test
   void storageShowsWhatRetentionReallyCovers() throws Exception {
     JsonNode storage = JsonMapper.shared().readTree(client.get("/api/v1/storage").body());
 

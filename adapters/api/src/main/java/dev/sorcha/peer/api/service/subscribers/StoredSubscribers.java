@@ -168,12 +168,15 @@ public final class StoredSubscribers {
               .formatted(kept.name(), gap.cause().word(), missed.through());
       return Optional.of(new ApiException(ErrorCode.SUBSCRIBER_SUSPENDED, detail, gap));
     }
-    Gap.Cause cause =
-        reader
-            .gaps()
-            .blocking(missed.through() - 1, missed.through() + 1)
-            .map(Gap::cause)
-            .orElse(Gap.Cause.PRUNED);
+    Optional<Gap> open = reader.gaps().blocking(missed.through() - 1, missed.through() + 1);
+    if (open.isEmpty() && missed.through() >= reader.firstSequence()) {
+      String detail =
+          "'%s' stopped at a gap whose last sequence, %d, is repaired; resume the subscriber to get what the node has"
+              .formatted(kept.name(), missed.through());
+      Gap gap = new Gap(missed.after(), missed.through(), Gap.Cause.DAMAGED);
+      return Optional.of(new ApiException(ErrorCode.SUBSCRIBER_SUSPENDED, detail, gap));
+    }
+    Gap.Cause cause = open.map(Gap::cause).orElse(Gap.Cause.PRUNED);
     String reason =
         cause == Gap.Cause.PRUNED
             ? "stopped reading, and the node had to prune transactions"
