@@ -34,6 +34,10 @@ final class Simulation {
     final long maxDelayNanos;
     final Runnable afterSlice;
     long due = Long.MAX_VALUE;
+
+    /** A worker that waits lets the simulation run on, but like a thread gets no second slice. */
+    boolean isInSlice;
+
     boolean isWoken;
 
     Scheduled(SteppedWorker worker, long maxDelayNanos, Runnable afterSlice) {
@@ -112,6 +116,9 @@ final class Simulation {
   private @Nullable Scheduled nextWorker() {
     Scheduled next = null;
     for (Scheduled each : workers) {
+      if (each.isInSlice) {
+        continue;
+      }
       if (!each.isWoken && each.worker.isWanted()) {
         each.isWoken = true;
         each.due = Math.min(each.due, now + SLICE_NANOS + random.nextLong(each.maxDelayNanos));
@@ -123,7 +130,13 @@ final class Simulation {
 
   private void step(Scheduled scheduled) {
     scheduled.isWoken = false;
-    long pause = scheduled.worker.step();
+    scheduled.isInSlice = true;
+    long pause;
+    try {
+      pause = scheduled.worker.step();
+    } finally {
+      scheduled.isInSlice = false;
+    }
     scheduled.afterSlice.run();
     if (pause == Worker.OVER) {
       workers.remove(scheduled);
