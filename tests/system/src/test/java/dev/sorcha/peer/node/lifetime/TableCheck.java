@@ -149,14 +149,13 @@ final class TableCheck {
     if (kind == Event.REPLACE) {
       own.everReplaced.add(key);
       own.mayOwn.add(key);
-    } else if (kind == Event.REPEAT
-        && ofFormerKey.filter(it -> own.mayOwn.contains(it.signer())).isPresent()) {
+    } else if (kind == Event.REPEAT && ofFormerKey.filter(it -> mayOwn(origin, it)).isPresent()) {
       own.valuesByVersion
           .computeIfAbsent(marks.tableVersion(), _ -> new ArrayList<>())
           .addAll(List.copyOf(own.valuesAt(ofFormerKey.get().version())));
       own.everReplaced.add(key);
       own.mayOwn.add(key);
-    } else if (own.everReplaced.contains(key) && mayResume(origin, key, basis)) {
+    } else if (mayResume(origin, key, basis)) {
       own.mayOwn.add(key);
     } else if (!own.mayOwn.contains(key)) {
       world.transcript.violated(
@@ -175,9 +174,16 @@ final class TableCheck {
     }
   }
 
+  /** A table resumes without a message, so the first one may be signed by the next key. */
+  private boolean mayOwn(Node origin, Table table) {
+    return ownOf(origin).mayOwn.contains(table.signer())
+        || mayResume(origin, table.signer(), table.version());
+  }
+
   /** Only a member list says who could have a newer version, and none of those may have one. */
   private boolean mayResume(Node origin, PeerId key, long version) {
     return origin.member.isPresent()
+        && ownOf(origin).everReplaced.contains(key)
         && ownOf(origin).signed.stream()
             .filter(it -> it.key().equals(key) && it.version() > version)
             .noneMatch(it ->
