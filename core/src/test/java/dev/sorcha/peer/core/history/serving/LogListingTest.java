@@ -53,7 +53,7 @@ final class LogListingTest {
 
     assertThat(page.next()).isEqualTo(10);
     assertThat(page.details().omitted())
-        .containsExactly(new PageDetails.Omission(Duration.ofSeconds(600), Optional.empty(), 4));
+        .containsExactly(new PageDetails.Omission(Duration.ofMinutes(10), Optional.empty(), 4));
   }
 
   @Test
