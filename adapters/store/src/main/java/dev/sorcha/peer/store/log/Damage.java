@@ -60,7 +60,8 @@ public final class Damage {
             damaged.remove(at.getAsLong());
             suspects.add(at.getAsLong());
           }
-          return listener = next;
+          listener = next;
+          return next;
         });
   }
 
