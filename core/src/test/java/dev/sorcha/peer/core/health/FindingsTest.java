@@ -337,7 +337,7 @@ final class FindingsTest {
           on(FindingCode.DEAD_LETTERS, "1 transaction did not", world -> world.dead = 1),
           on(
               FindingCode.SUBSCRIBER_SUSPENDED,
-              "2 subscribers stopped reading",
+              "2 subscribers missed transactions",
               world -> world.suspended = 2),
           on(
               FindingCode.SUBSCRIBER_REJECTIONS,
