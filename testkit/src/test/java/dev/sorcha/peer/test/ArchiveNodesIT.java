@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests that archive nodes give late nodes the whole history, and no other node any of it. */
 @Tag("system")
@@ -53,6 +54,7 @@ final class ArchiveNodesIT {
 
   @Test
   void lateNodeGetsHistoryThatOthersNeverSee() throws Exception {
+    letBothReadAgain();
     archive = false;
     TestNode plain = network.join();
     archive = true;
@@ -85,10 +87,29 @@ final class ArchiveNodesIT {
     assertThat(hashesAt(late)).hasSize(old.size());
   }
 
+  /**
+   * A node doubts a newcomer that has passed over what followed the node's last read of a log. The
+   * recent time is far shorter here than a round, so the peer's restart has to cause that read.
+   */
+  private void letBothReadAgain() {
+    long now = System.currentTimeMillis();
+    for (int number = 0; number < 2; number++) {
+      TestNode reader = network.node(1 - number);
+      network.restart(number);
+      network.await(() ->
+          JsonMapper.shared().readTree(savedHistory(reader)).findPath("completeUntil").asLong(0)
+              > now);
+    }
+  }
+
   private boolean hasSavedCursor(TestNode node) {
+    String saved = savedHistory(node);
+    return saved.contains(network.node(0).id()) || saved.contains(network.node(1).id());
+  }
+
+  private static String savedHistory(TestNode node) {
     try {
-      String saved = Files.readString(node.dataFolder().resolve("history.json"));
-      return saved.contains(network.node(0).id()) || saved.contains(network.node(1).id());
+      return Files.readString(node.dataFolder().resolve("history.json"));
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
