@@ -3,6 +3,7 @@ package dev.sorcha.peer.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.sorcha.peer.node.enrollment.Networks;
 import dev.sorcha.peer.support.Checkout;
 import dev.sorcha.peer.support.Command;
 import java.io.IOException;
@@ -38,6 +39,8 @@ final class LargePrivateNetworkIT {
     try (NodeProcess first = NodeProcess.launch(Command.NO_ADDRESS_LOOKUP, root.resolve("first"))) {
       assertThat(first.isReady()).as(first.output()).isTrue();
       report("start with a list of " + members, began, first.pid());
+      // A folder that has invitations but has never run looks like an old copy.
+      Networks.confirmRestore(root.resolve("first"));
       String response =
           first.post("/api/v1/network/invitations", BodyPublishers.ofString("{\"name\":\"new\"}"));
       String invitation = JsonMapper.shared().readTree(response).required("invitation").asString();
