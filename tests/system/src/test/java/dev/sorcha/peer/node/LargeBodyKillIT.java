@@ -42,9 +42,10 @@ final class LargeBodyKillIT {
 
   private NodeProcess start(int number, String... options) throws IOException {
     NodeProcess node =
-        // With a small young generation, resident memory shows what a transfer holds.
+        // With a small young generation, resident memory shows what a transfer holds. G1 would hide
+        // that, because it grows the heap whenever a busy machine makes its pauses long.
         NodeProcess.run(
-            NodeProcess.Program.AS_INSTALLED.with("-Xmn18m"),
+            NodeProcess.Program.AS_INSTALLED.with("-XX:-UseG1GC", "-XX:+UseSerialGC", "-Xmn18m"),
             root.resolve("node" + number),
             options);
     assertThat(node.isReady()).as(node.output()).isTrue();
@@ -74,6 +75,15 @@ final class LargeBodyKillIT {
       await()
           .atMost(TIMEOUT)
           .until(() -> get(node, "metrics").path("peer_count_active").asInt(0) >= NODES - 1);
+    }
+  }
+
+  /** A node's first transfer in chunks also takes memory for classes and compiled code. */
+  private void warmUp() throws Exception {
+    Transaction first = Nodes.transaction((1 << 20) + CHUNK, 2);
+    assertThat(nodes.getFirst().submit(first.bytes())).isBetween(200, 299);
+    for (NodeProcess node : nodes) {
+      await().atMost(TIMEOUT).until(() -> holds(node, first));
     }
   }
 
@@ -109,6 +119,7 @@ final class LargeBodyKillIT {
   @Test
   void reachesAllNodesDespiteAKilledSource() throws Exception {
     startAll();
+    warmUp();
     List<NodeProcess> others = nodes.subList(2, NODES);
     Transaction large = Nodes.transaction(SIZE, 1);
     List<Long> before = new ArrayList<>();
