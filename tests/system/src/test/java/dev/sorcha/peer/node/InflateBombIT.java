@@ -6,12 +6,13 @@ import static org.awaitility.Awaitility.await;
 import dev.sorcha.peer.net.peerport.wiring.LimitedPort;
 import dev.sorcha.peer.net.peerport.wiring.PeerPort;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sorcha.peer.transaction.OriginalTransactionDistribution.TransactionNotification;
+import sorcha.peer.transaction.TransactionDistributionGrpc;
 
 /**
  * Compression bombs: inflating stops one byte above the largest message, and the call is refused
@@ -66,8 +67,9 @@ final class InflateBombIT {
       PeerNode node = nodes.start("alder");
       try (LegacyPeer attacker = new LegacyPeer(root.resolve("attacker"), node.peerAddress())) {
         assertThat(statusOf(attacker, 1 << 20)).as("control").isEqualTo(read());
+        Future<?> call = send(attacker, BOMB);
         long began = System.nanoTime();
-        assertThat(statusOf(attacker, BOMB)).isEqualTo(refused());
+        assertThat(statusOf(call)).isEqualTo(refused());
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         System.out.printf(
             Locale.ROOT, "64 MiB of the same letter refused after %d ms%n", took.toMillis());
@@ -104,14 +106,24 @@ final class InflateBombIT {
   }
 
   /** Returns the status of a notification with a meaningless hash of this length. */
-  private static Status.Code statusOf(LegacyPeer from, int length) {
-    TransactionNotification notification =
-        from.notification("a".repeat(length), 1).toBuilder().build();
+  private static Status.Code statusOf(LegacyPeer from, int length) throws InterruptedException {
+    return statusOf(send(from, length));
+  }
+
+  private static Status.Code statusOf(Future<?> call) throws InterruptedException {
     try {
-      var _ = from.transactions.withCompression("gzip").notifyTransaction(notification);
+      call.get();
       return Status.Code.OK;
-    } catch (StatusRuntimeException refused) {
-      return refused.getStatus().getCode();
+    } catch (ExecutionException refused) {
+      return Status.fromThrowable(refused).getCode();
     }
+  }
+
+  /** Returns when the notification is compressed, which takes seconds for a bomb. */
+  private static Future<?> send(LegacyPeer from, int length) {
+    return TransactionDistributionGrpc.newFutureStub(from.transactions.getChannel())
+        .withDeadline(from.transactions.getCallOptions().getDeadline())
+        .withCompression("gzip")
+        .notifyTransaction(from.notification("a".repeat(length), 1));
   }
 }
