@@ -192,6 +192,20 @@ final class StatementReplicationTest {
   }
 
   @Test
+  void removalInALongAnswerGoesOnAtOnceAndTheRestWaitsForTheDigest() {
+    PeerId sender = memberUp(node, 1);
+    PeerId member = memberUp(node, 2);
+    Statement removal = removal(peer(3));
+    List<Statement> page = List.of(admissions(0, 1).getFirst(), removal);
+    node.written();
+
+    node.sends(sender, new Frame.Members.Statements(new StatementPage(page, true)));
+
+    assertThat(sent(node, member, node.written()))
+        .containsExactly(new Frame.Members.Statements(StatementPage.of(List.of(removal))));
+  }
+
+  @Test
   void memberThatKeepsAskingGetsOnlyAFewAnswers() {
     knows(node, admissions(0, 10));
     memberUp(node, 1);

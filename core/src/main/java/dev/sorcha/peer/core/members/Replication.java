@@ -53,7 +53,8 @@ public final class Replication {
 
   /**
    * Merges statements, and passes the new ones on to other members. Small news is pushed. While
-   * this node catches up, the others get its digest at the next tick and pull what they lack.
+   * this node catches up, it pushes only what removes a key. The others get its digest at the next
+   * tick, and pull the rest.
    *
    * @return the new ones
    */
@@ -65,21 +66,24 @@ public final class Replication {
     StatementPage push = StatementPage.first(added.iterator());
     if (page.more() || push.more()) {
       nextComparison = Instant.MIN;
-    } else {
-      others.forEach(peer -> out.send(peer, new Frame.Members.Statements(push)));
+      push = StatementPage.first(added.stream().filter(Replication::affectsRemovals).iterator());
+    }
+    if (!push.statements().isEmpty()) {
+      Frame news = new Frame.Members.Statements(StatementPage.of(push.statements()));
+      others.forEach(peer -> out.send(peer, news));
     }
     return added;
   }
 
   /** Whether these new statements can change the result of {@link #coveredKeys}. */
   public static boolean affectRemovals(List<Statement> added) {
-    return added.stream()
-        .map(Statement::claim)
-        .anyMatch(claim ->
-            claim instanceof Claim.Removed
-                || (claim instanceof Claim.Admission admission
-                    && (!admission.key().equals(admission.member())
-                        || admission.replaces().isPresent())));
+    return added.stream().anyMatch(Replication::affectsRemovals);
+  }
+
+  private static boolean affectsRemovals(Statement statement) {
+    return statement.claim() instanceof Claim.Removed
+        || (statement.claim() instanceof Claim.Admission admission
+            && (!admission.key().equals(admission.member()) || admission.replaces().isPresent()));
   }
 
   /** The keys of removed members that no removal names, each with its member's removal. */
