@@ -8,6 +8,7 @@ import static dev.sorcha.peer.core.members.SampleStatements.key;
 import static dev.sorcha.peer.core.members.SampleStatements.removal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.boundary.Claim;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
@@ -203,6 +204,23 @@ final class StatementReplicationTest {
 
     assertThat(sent(node, member, node.written()))
         .containsExactly(new Frame.Members.Statements(StatementPage.of(List.of(removal))));
+  }
+
+  @Test
+  void withdrawnRightInALongAnswerGoesOnAtOnce() {
+    PeerId sender = memberUp(node, 1);
+    PeerId member = memberUp(node, 2);
+    var claim =
+        new Claim.WithdrawnRight(
+            peer(3), "1", LeafRights.Kind.RECEIVE, "costs", List.of(), Samples.START);
+    Statement withdrawal = SampleStatements.statement(2, claim);
+    List<Statement> page = List.of(admissions(0, 1).getFirst(), withdrawal);
+    node.written();
+
+    node.sends(sender, new Frame.Members.Statements(new StatementPage(page, true)));
+
+    assertThat(sent(node, member, node.written()))
+        .containsExactly(new Frame.Members.Statements(StatementPage.of(List.of(withdrawal))));
   }
 
   @Test

@@ -53,8 +53,8 @@ public final class Replication {
 
   /**
    * Merges statements, and passes the new ones on to other members. Small news is pushed. While
-   * this node catches up, it pushes only what removes a key. The others get its digest at the next
-   * tick, and pull the rest.
+   * this node catches up, it pushes only what removes a key or a right. The others get its digest
+   * at the next tick, and pull the rest.
    *
    * @return the new ones
    */
@@ -66,13 +66,17 @@ public final class Replication {
     StatementPage push = StatementPage.first(added.iterator());
     if (page.more() || push.more()) {
       nextComparison = Instant.MIN;
-      push = StatementPage.first(added.stream().filter(Replication::affectsRemovals).iterator());
+      push = StatementPage.first(added.stream().filter(Replication::isUrgent).iterator());
     }
     if (!push.statements().isEmpty()) {
       Frame news = new Frame.Members.Statements(StatementPage.of(push.statements()));
       others.forEach(peer -> out.send(peer, news));
     }
     return added;
+  }
+
+  private static boolean isUrgent(Statement statement) {
+    return affectsRemovals(statement) || statement.claim() instanceof Claim.WithdrawnRight;
   }
 
   /** Whether these new statements can change the result of {@link #coveredKeys}. */
