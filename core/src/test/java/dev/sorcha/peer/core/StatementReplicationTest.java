@@ -163,6 +163,7 @@ final class StatementReplicationTest {
   void lostPushIsRepairedByTheNextComparison() {
     memberUp(node, 1);
     memberUp(other, 1);
+    exchange();
     knows(node, admissions(0, 1));
     assertThat(sent(node, PEER, node.written())).hasSize(1);
 
@@ -221,6 +222,36 @@ final class StatementReplicationTest {
 
     assertThat(sent(node, member, node.written()))
         .containsExactly(new Frame.Members.Statements(StatementPage.of(List.of(withdrawal))));
+  }
+
+  @Test
+  void linkBetweenFullMembersBeginsWithAQuery() {
+    memberUp(node, 1);
+
+    assertThat(node.framesTo(PEER, node.written()))
+        .filteredOn(frame -> !(frame instanceof Frame.Hello || frame instanceof Frame.AskPeers))
+        .hasAtLeastOneElementOfType(Frame.Credit.class)
+        .first()
+        .isInstanceOf(Frame.Members.Query.class);
+  }
+
+  @Test
+  void longAnswerBeginsWithTheRemovalsAndIsSentOnce() {
+    List<Statement> removals = List.of(removal(key(900)), removal(key(901)));
+    knows(node, admissions(0, 400));
+    knows(node, removals);
+    knows(other, admissions(0, 1));
+    memberUp(node, 1);
+    memberUp(other, 1);
+    sent(node, PEER, node.written()).forEach(frame -> other.sends(PEER, frame));
+
+    sent(other, PEER, other.written()).forEach(frame -> node.sends(PEER, frame));
+
+    assertThat(sent(node, PEER, node.written()))
+        .map(frame -> ((Frame.Members.Statements) frame).page())
+        .satisfiesExactly(
+            first -> assertThat(first.statements()).hasSameElementsAs(removals),
+            second -> assertThat(second.more()).isTrue());
   }
 
   @Test

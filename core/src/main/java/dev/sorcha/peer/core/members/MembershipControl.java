@@ -113,8 +113,14 @@ public final class MembershipControl {
 
   /** A hello showed that the peer understands our frames. */
   public void onOurs(PeerId peer, Effects out) {
-    if (members.isCertified(peer)) {
+    if (!members.isCertified(peer)) {
+      return;
+    }
+    if (members.isLeaf(peer) || members.isLeaf(self)) {
+      // A leaf relays nothing and pushes nothing, so its line is spared the early query.
       replication.onPeerUp(peer, out);
+    } else {
+      replication.onFullMemberUp(peer, out);
     }
   }
 

@@ -13,6 +13,8 @@ import dev.sorcha.peer.core.boundary.Usage;
 import dev.sorcha.peer.core.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +30,10 @@ import java.util.Set;
  * at a time. A member without a stream pulls in the same way, and then uploads the buckets that
  * still differ, because the other side may be unable to call it.
  *
+ * <p>No transaction may overtake a removal, or a member that has been away would pass it to the
+ * removed one. So full members open a link with a query, before they ask for any transaction or
+ * grant credit for one, and a long answer begins with the removals and the withdrawn rights.
+ *
  * <p>The caller passes only peers that have shown a certificate, so outsiders learn no names.
  */
 public final class Replication {
@@ -37,6 +43,9 @@ public final class Replication {
 
   /** Limit for the peers whose queries are counted in one interval. */
   private static final int MAX_COUNTED = 10_000;
+
+  /** Limit for the pages that precede a long answer: about a megabyte. */
+  private static final int MAX_URGENT_PAGES = 16;
 
   private final StatementSet set = new StatementSet();
 
@@ -48,6 +57,9 @@ public final class Replication {
 
   /** The digest that each peer has last shown, by itself or as the buckets of a query. */
   private final Map<PeerId, Long> shown = new LinkedHashMap<>();
+
+  /** The peers that were sent a query before their first digest arrived. */
+  private final Set<PeerId> asked = new LinkedHashSet<>();
 
   private Instant nextComparison = Instant.MIN;
 
@@ -137,6 +149,19 @@ public final class Replication {
     sendDigest(peer, out);
   }
 
+  /**
+   * A link between full members is up. This node asks for news without waiting for the peer's
+   * digest. It sends its own even for an empty set, because the peer ignores the first one.
+   */
+  void onFullMemberUp(PeerId peer, Effects out) {
+    served.remove(peer);
+    if (asked.size() < MAX_COUNTED) {
+      asked.add(peer);
+    }
+    out.send(peer, new Frame.Members.Query(query("")));
+    out.send(peer, new Frame.Members.Digest(set.digest()));
+  }
+
   void sendDigest(PeerId peer, Effects out) {
     if (set.size() > 0) {
       out.send(peer, new Frame.Members.Digest(set.digest()));
@@ -148,6 +173,7 @@ public final class Replication {
     if (!now.isBefore(nextComparison)) {
       nextComparison = now.plus(COMPARE_INTERVAL);
       served.clear();
+      asked.clear();
       differing.retainAll(members);
       shown.keySet().retainAll(new LinkedHashSet<>(members));
       members.forEach(peer -> onPeerUp(peer, out));
@@ -158,11 +184,14 @@ public final class Replication {
   public void onDigest(PeerId from, long digest, Effects out) {
     noteShown(from, digest);
     differing.remove(from);
+    boolean wasAsked = asked.remove(from);
     if (digest != set.digest()) {
       if (differing.size() < MAX_COUNTED) {
         differing.add(from);
       }
-      out.send(from, new Frame.Members.Query(query("")));
+      if (!wasAsked) {
+        out.send(from, new Frame.Members.Query(query("")));
+      }
     }
   }
 
@@ -196,10 +225,32 @@ public final class Replication {
       return;
     }
     StatementPage page = pageFor(query);
-    if (!page.statements().isEmpty()) {
-      served.put(from, before + page.statements().size());
-      out.send(from, new Frame.Members.Statements(page));
+    if (page.more() && query.after().isEmpty()) {
+      urgentPagesFor(query).forEach(urgent -> serve(from, urgent, out));
     }
+    if (!page.statements().isEmpty()) {
+      serve(from, page, out);
+    }
+  }
+
+  private void serve(PeerId peer, StatementPage page, Effects out) {
+    served.merge(peer, page.statements().size(), Integer::sum);
+    out.send(peer, new Frame.Members.Statements(page));
+  }
+
+  /** The removals and withdrawn rights that a query asks for, the newest first. */
+  private List<StatementPage> urgentPagesFor(StatementQuery query) {
+    List<Statement> urgent = new ArrayList<>();
+    set.differing(query).forEachRemaining(urgent::add);
+    urgent.removeIf(statement -> !isUrgent(statement));
+    urgent.sort(Comparator.comparingLong(Statement::version).reversed());
+    List<StatementPage> pages = new ArrayList<>();
+    for (int next = 0; next < urgent.size() && pages.size() < MAX_URGENT_PAGES; ) {
+      List<Statement> page = StatementPage.first(urgent.listIterator(next)).statements();
+      pages.add(StatementPage.of(page));
+      next += page.size();
+    }
+    return pages;
   }
 
   /** Asks for the next page, if there is one. The caller has merged this one. */

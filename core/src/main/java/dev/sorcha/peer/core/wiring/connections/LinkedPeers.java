@@ -215,8 +215,8 @@ public final class LinkedPeers {
     links.streams().setSendsHints(link, hello.sendsHints());
     onLinkOutcome(link, links.onHello(link, hello.alone(), out), now, out);
     if (links.streams().speaksOurs(from)) {
-      lifecycle.onOurs(from, now, out);
       membership.onOurs(from, out);
+      lifecycle.onOurs(from, now, out);
     }
     dialling.reconsider();
   }

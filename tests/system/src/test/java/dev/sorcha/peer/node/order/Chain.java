@@ -3,6 +3,7 @@ package dev.sorcha.peer.node.order;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.sorcha.peer.core.model.PeerAddress;
 import dev.sorcha.peer.node.order.TopicLedger.Published;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,6 +85,11 @@ final class Chain implements AutoCloseable {
 
   void connect() {
     lines.values().forEach(line -> line.connect(hubs.stream().map(it -> it.address).toList()));
+  }
+
+  /** From now on, the only new connections are those to this hub, through a proxy. */
+  void connectThrough(Site hub, PeerAddress proxy) {
+    lines.values().forEach(line -> line.connect(hub.address, proxy));
   }
 
   /** The hub's reader is lost with it, so whatever takes its place owes every sale again. */

@@ -83,6 +83,9 @@ final class LinkStream {
   /** Bytes of the messages that wait for the core. */
   private final AtomicLong inCore = new AtomicLong();
 
+  /** Signed messages that the verifier has not finished, and the messages behind them. */
+  private final AtomicInteger atVerifier = new AtomicInteger();
+
   private final PeerClock clock = new PeerClock();
   private final Reassembly fragments = new Reassembly();
   private final Optional<ListExchange> lists;
@@ -469,11 +472,24 @@ final class LinkStream {
 
   private void read(PeerMessage message) {
     if (MembersCodec.isSigned(message)) {
-      // Later frames may overtake this one. If the link ends first, the store tells the core.
-      codec.verifier().execute(message.getSerializedSize(), () -> read(message, 0));
+      // If the link ends first, the store tells the core.
+      runOnVerifier(message.getSerializedSize(), () -> read(message, 0));
     } else {
       read(message, message.getTimestamp());
     }
+  }
+
+  private void runOnVerifier(int uncountedBytes, Runnable task) {
+    atVerifier.incrementAndGet();
+    Runnable counted =
+        () -> {
+          try {
+            task.run();
+          } finally {
+            atVerifier.decrementAndGet();
+          }
+        };
+    codec.verifier().execute(uncountedBytes, counted);
   }
 
   /**
@@ -524,6 +540,22 @@ final class LinkStream {
             + objectBytes(frames.getFirst().frame())
             + (frames.size() - 1) * PUSHED_BYTES;
     count(size);
+    if (atVerifier.get() > 0 && waitsForStatements(frames.getFirst().frame())) {
+      runOnVerifier(0, () -> put(frames, size));
+    } else {
+      put(frames, size);
+    }
+  }
+
+  /**
+   * A transaction that overtook a removal would be passed on to the removed member. Statements are
+   * in their turn already, and a goodbye would be lost with the link.
+   */
+  private static boolean waitsForStatements(Frame frame) {
+    return !(frame instanceof Frame.Members.Statements || frame instanceof Frame.Goodbye);
+  }
+
+  private void put(List<LinkCodec.Incoming> frames, int size) {
     if (down.get()) {
       count(-size);
       return;

@@ -10,6 +10,7 @@ import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.LinkId;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Response;
+import dev.sorcha.peer.core.boundary.StatementPage;
 import dev.sorcha.peer.core.model.Capabilities;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.PeerInfo;
@@ -132,6 +133,26 @@ final class LinkStreamTest {
     assertThat(((Input.FrameArrived) receiver.frames.getLast()).frame())
         .isInstanceOf(isPaced ? Frame.NotFound.class : Frame.AskPeers.class);
     assertThat(core.reports.contains(new Input.SendQueueAdvanced(PEER))).isEqualTo(isPaced);
+  }
+
+  @Test
+  void frameWaitsUntilTheStatementsBeforeItAreVerified() {
+    NoCore core = new NoCore();
+    LinkCodec codec = codec();
+    PeerMemory memory = new PeerMemory(1 << 20, () -> 0, System::nanoTime);
+    LinkStream link =
+        new LinkStream(
+            new LinkId(1), PEER, core, codec, new Stream(), new WireBytes(), memory, _ -> {});
+    List<Frame> frames =
+        List.of(new Frame.Members.Statements(StatementPage.EMPTY), new Frame.AskPeers(1));
+    CompletableFuture<Void> slowDisk = new CompletableFuture<>();
+    codec.verifier().execute(0, slowDisk::join);
+
+    frames.forEach(frame -> link.onMessage(codec.encode(Dialect.OURS, frame).getFirst()));
+    slowDisk.complete(null);
+    codec.verifier().close();
+
+    assertThat(core.frames).map(it -> ((Input.FrameArrived) it).frame()).isEqualTo(frames);
   }
 
   private static LinkCodec codec() {
