@@ -98,7 +98,6 @@ final class MemberChanges {
   boolean removeLost(Node hub) {
     return atTheAuthority(() -> {
       operators.remove(authority, hub.firstId().hex());
-      hub.isRemoved = true;
       // With an earlier list, and no member to correct it, the operator would have to start again.
       members.faults.discardBackup(authority.host);
       world.transcript.note("%s is removed", hub);
@@ -191,7 +190,6 @@ final class MemberChanges {
         && !isNeededForBadDays(member.host)) {
       operators.remove(authority, member.host.id.hex());
       world.transcript.note("%s is removed", member);
-      member.host.isRemoved = true;
       member.host.disturbedAt = world.simulation.nanos();
       member.host.running().ifPresent(NodeRun::keepPower);
       world.simulation.run(Duration.ofSeconds(1));

@@ -148,6 +148,9 @@ final class Operators {
   Removal remove(Member at, String who) throws IOException, RefusedException {
     Removal removal = at.node().member.issuer().remove(who, "stolen");
     ledger.onRemoved(removal, members.world.simulation.nanos());
+    members.world.everyNode.stream()
+        .filter(node -> node.keys.contains(removal.peer()))
+        .forEach(node -> node.isRemoved = true);
     return removal;
   }
 
