@@ -72,14 +72,7 @@ public final class SegmentSurvey {
   /** Compares the two files. For an intact segment this reads one item and one entry. */
   public Match match(Optional<SealedIndex> sealed, Horizon horizon) throws IOException {
     if (sealed.isEmpty()) {
-      byte[] bytes = BadBlocks.read(channel, 0, LogRecord.HEAD).array();
-      Optional<SegmentEntry> found = LogRecord.head(bytes, 0).map(it -> SegmentEntry.of(it, 0));
-      Optional<SegmentEntry> listed = toc.read(0).map(SegmentToc.Item::entry);
-      boolean isOther =
-          found.isPresent()
-              && (!positions.has(found.get().position())
-                  || (listed.isPresent() && !listed.equals(found)));
-      return isOther ? Match.WRONG_FILE : Match.SAME;
+      return beginsWithOtherRecords() ? Match.WRONG_FILE : Match.SAME;
     }
     try {
       int last = toc.count() - 1;
@@ -94,6 +87,23 @@ public final class SegmentSurvey {
       // The first look-up rebuilds the index.
       return Match.SAME;
     }
+  }
+
+  private boolean beginsWithOtherRecords() throws IOException {
+    Optional<SegmentEntry> first = entryAt(0);
+    if (first.isPresent() && !positions.has(first.get().position())) {
+      return true;
+    }
+    Optional<SegmentEntry> listed = toc.read(0).map(SegmentToc.Item::entry);
+    // A table that was rebuilt from the file lacks the damaged records, which may be the first.
+    long offset = listed.map(SegmentEntry::offset).orElse(0L);
+    Optional<SegmentEntry> found = offset == 0 ? first : entryAt(offset);
+    return listed.isPresent() && found.isPresent() && !listed.equals(found);
+  }
+
+  private Optional<SegmentEntry> entryAt(long offset) throws IOException {
+    byte[] bytes = BadBlocks.read(channel, offset, LogRecord.HEAD).array();
+    return LogRecord.head(bytes, 0).map(it -> SegmentEntry.of(it, offset));
   }
 
   private boolean hasAllNeeded(SealedIndex sealed, Horizon horizon) throws IOException {

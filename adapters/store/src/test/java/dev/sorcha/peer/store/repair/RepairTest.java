@@ -159,6 +159,26 @@ final class RepairTest {
   }
 
   @Test
+  void damagedFirstRecordAndALostTableCostNoOtherRecordAtTheSecondStart() throws Exception {
+    fill(5);
+    flip(segment(1), 500);
+    deleteTables();
+
+    for (int start = 0; start < 2; start++) {
+      // After a crash, the newest segment has no index at its end.
+      try (RandomAccessFile file = new RandomAccessFile(segment(1).toFile(), "rw")) {
+        file.setLength((5L + start) * RECORD);
+      }
+      try (OpenStore open = OpenStore.in(folder, NO_SCRUB)) {
+        open.keep(body(6 + start), ALICE);
+        for (int i = 2; i <= 6 + start; i++) {
+          assertThat(open.store.find(body(i).id())).as("at start %d", start).contains(body(i));
+        }
+      }
+    }
+  }
+
+  @Test
   void resubmissionRestoresTheFileAndKeepsTheDamagedBytes() throws Exception {
     fill(25);
     byte[] sound = Files.readAllBytes(segment(1));
