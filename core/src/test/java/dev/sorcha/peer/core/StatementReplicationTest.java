@@ -14,6 +14,7 @@ import dev.sorcha.peer.core.boundary.Failure;
 import dev.sorcha.peer.core.boundary.Frame;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.NodeEvent;
+import dev.sorcha.peer.core.boundary.Removal;
 import dev.sorcha.peer.core.boundary.ReplyTo;
 import dev.sorcha.peer.core.boundary.Report;
 import dev.sorcha.peer.core.boundary.Request;
@@ -30,6 +31,7 @@ import dev.sorcha.peer.core.model.Roles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How the statements of a private network travel between nodes, and what they cut off. */
@@ -252,6 +254,31 @@ final class StatementReplicationTest {
         .satisfiesExactly(
             first -> assertThat(first.statements()).hasSameElementsAs(removals),
             second -> assertThat(second.more()).isTrue());
+  }
+
+  @Test
+  void newestWithdrawnRightAndRemovalPrecedeALongAnswerHoweverManyRemovalsThereAre() {
+    var claim =
+        new Claim.WithdrawnRight(
+            peer(3), "1", LeafRights.Kind.RECEIVE, "costs", List.of(), Samples.START);
+    Statement withdrawal = SampleStatements.statement(2, claim);
+    Statement newest =
+        Statement.of(new Removal(key(5000), "lab", "stolen", Samples.START.plusSeconds(1), "new"));
+    knows(node, IntStream.range(0, 2000).mapToObj(number -> removal(key(number))).toList());
+    knows(node, List.of(withdrawal, newest));
+    memberUp(node, 1);
+    memberUp(other, 1);
+    node.written();
+
+    sent(other, PEER, other.written()).forEach(frame -> node.sends(PEER, frame));
+
+    assertThat(sent(node, PEER, node.written()))
+        .filteredOn(Frame.Members.Statements.class::isInstance)
+        .map(frame -> ((Frame.Members.Statements) frame).page())
+        .filteredOn(page -> !page.more())
+        .flatMap(StatementPage::statements)
+        .hasSizeLessThan(2000)
+        .contains(withdrawal, newest);
   }
 
   @Test

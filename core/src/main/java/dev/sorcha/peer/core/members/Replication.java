@@ -20,6 +20,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -46,6 +48,9 @@ public final class Replication {
 
   /** Limit for the pages that precede a long answer: about a megabyte. */
   private static final int MAX_URGENT_PAGES = 16;
+
+  private static final Comparator<Statement> NEWEST_FIRST =
+      Comparator.comparingLong(Statement::version).thenComparing(Statement::subject).reversed();
 
   private final StatementSet set = new StatementSet();
 
@@ -238,12 +243,24 @@ public final class Replication {
     out.send(peer, new Frame.Members.Statements(page));
   }
 
-  /** The removals and withdrawn rights that a query asks for, the newest first. */
+  /**
+   * The removals and withdrawn rights that a query asks for, the newest of each first. A removal's
+   * version is a time and cannot be compared with the others, so the two kinds take turns.
+   */
   private List<StatementPage> urgentPagesFor(StatementQuery query) {
+    Queue<Statement> removals = new PriorityQueue<>(NEWEST_FIRST);
+    Queue<Statement> others = new PriorityQueue<>(NEWEST_FIRST);
+    set.differing(query)
+        .forEachRemaining(statement -> {
+          if (isUrgent(statement)) {
+            (statement.claim() instanceof Claim.Removed ? removals : others).add(statement);
+          }
+        });
     List<Statement> urgent = new ArrayList<>();
-    set.differing(query).forEachRemaining(urgent::add);
-    urgent.removeIf(statement -> !isUrgent(statement));
-    urgent.sort(Comparator.comparingLong(Statement::version).reversed());
+    while (!removals.isEmpty() || !others.isEmpty()) {
+      Optional.ofNullable(removals.poll()).ifPresent(urgent::add);
+      Optional.ofNullable(others.poll()).ifPresent(urgent::add);
+    }
     List<StatementPage> pages = new ArrayList<>();
     for (int next = 0; next < urgent.size() && pages.size() < MAX_URGENT_PAGES; ) {
       List<Statement> page = StatementPage.first(urgent.listIterator(next)).statements();
