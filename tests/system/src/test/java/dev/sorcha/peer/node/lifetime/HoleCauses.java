@@ -131,7 +131,8 @@ final class HoleCauses {
             .mapToLong(it -> world.holdings.copies(node, it.tracked).getFirst().storedAt)
             .min()
             .orElseThrow();
-    Optional<MessageExcuse> cause = causeOfHole(lacking, overtakenAt, placement.beganEarlier());
+    boolean beganEarlier = placement.beganEarlier() || beganWithALostEnvelope(lacking, next);
+    Optional<MessageExcuse> cause = causeOfHole(lacking, overtakenAt, beganEarlier);
     givenUp.put(lacking, cause.orElse(MessageExcuse.UNEXPLAINED));
     if (cause.isEmpty()) {
       world.transcript.violatedUnless(
@@ -145,6 +146,16 @@ final class HoleCauses {
           placement,
           world.holdings.copies(lacking.tracked));
     }
+  }
+
+  /**
+   * A new node may prune the envelope with which it began a strand before its place can be read.
+   */
+  private boolean beganWithALostEnvelope(SignedEnvelope lacking, SignedEnvelope next) {
+    return !world.scenario.isPrivate()
+        && lacking.signedAt < node.history.joinedAt
+        && isHiddenByALoss(lacking, next)
+        && world.messaging.before(next).stream().allMatch(it -> index.slotOf(it).isEmpty());
   }
 
   /**

@@ -144,6 +144,13 @@ final class HoleCausesTest {
         });
   }
 
+  @Test
+  void newNodeThatPrunesTheFirstEnvelopeOfAStrandWaitsOnlyAsLongAsForEarlierHistory() {
+    Transcript life = Folders.inTemporary(root -> Lifetime.run(7_310_647, root, PlantedBug.NONE));
+
+    assertThat(life.broken()).as(life::toString).isEmpty();
+  }
+
   private static List<String> deliveries(Script script, Node node) {
     return List.copyOf(
         script.lifetime.world.messaging.readersOf(node).getFirst().deliveries.values());
