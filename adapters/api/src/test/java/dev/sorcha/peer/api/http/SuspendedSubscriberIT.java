@@ -81,6 +81,15 @@ final class SuspendedSubscriberIT {
   }
 
   @Test
+  void pruningThatACrashHasUndoneIsNotCalledDamage() throws Exception {
+    subscriptions.begin(ShareOwner.EMBEDDED, "late", OptionalLong.of(4)).close();
+    node.store.subscribers().suspend("late", new Gap(4, 5, Gap.Cause.PRUNED)).join();
+
+    assertThat(client.get("/api/v1/transactions/stream?subscriber=late").body())
+        .contains("had to prune", "\"cause\":\"pruned\"");
+  }
+
+  @Test
   void storageShowsWhatRetentionReallyCovers() throws Exception {
     JsonNode storage = JsonMapper.shared().readTree(client.get("/api/v1/storage").body());
 

@@ -151,6 +151,12 @@ public final class SubscriberRows {
         Optional.of(1).filter(_ -> gap.cause() != Gap.Cause.PRUNED));
   }
 
+  /** Whether a subscriber's gap comes from damage or a loss, and not from pruning. */
+  public static boolean hasRecordedGap(Connection on, String name) throws SQLException {
+    String query = "SELECT 1 FROM subscribers WHERE name = ? AND gap_recorded";
+    return Sql.first(on, query, _ -> true, name).isPresent();
+  }
+
   /** Saves the cursor of a shared subscriber with its individual acknowledgements. */
   public static OptionalLong acknowledge(
       Connection on, String name, long sequence, Subscriber.Handled handled) throws SQLException {

@@ -140,6 +140,11 @@ public final class SubscriberStore {
         });
   }
 
+  /** See {@link SubscriberRows#hasRecordedGap}. */
+  public boolean hasRecordedGap(String name) throws StoreException {
+    return reader.query(on -> SubscriberRows.hasRecordedGap(on, name));
+  }
+
   /** Resumes a suspended subscriber without its pruned transactions; empty if it does not exist. */
   public CompletableFuture<Optional<Subscriber>> resume(String name) {
     return writer.edit(on -> SubscriberRows.resume(on, name));

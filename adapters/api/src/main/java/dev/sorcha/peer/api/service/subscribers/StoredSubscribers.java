@@ -169,7 +169,10 @@ public final class StoredSubscribers {
       return Optional.of(new ApiException(ErrorCode.SUBSCRIBER_SUSPENDED, detail, gap));
     }
     Optional<Gap> open = reader.gaps().blocking(missed.through() - 1, missed.through() + 1);
-    if (open.isEmpty() && missed.through() >= reader.firstSequence()) {
+    // A crash can undo the pruning for which a subscriber was suspended.
+    if (open.isEmpty()
+        && missed.through() >= reader.firstSequence()
+        && Backend.read(() -> store.subscribers().hasRecordedGap(kept.name()))) {
       String detail =
           "'%s' stopped at a gap whose last sequence, %d, is repaired; resume the subscriber to get what the node has"
               .formatted(kept.name(), missed.through());
