@@ -15,7 +15,6 @@ import dev.sorcha.peer.store.log.SegmentEntry;
 import dev.sorcha.peer.store.outbox.PendingBodies;
 import dev.sorcha.peer.store.sql.Database;
 import dev.sorcha.peer.store.sql.Schema;
-import dev.sorcha.peer.store.sql.Sql;
 import dev.sorcha.peer.store.upgrade.Upgrade;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -311,9 +310,8 @@ public final class FolderCheck {
   private static Optional<LogCheck.Kept> kept(Path database) {
     try (Connection on = Database.connect(database, true)) {
       Predicate<SegmentEntry> isPending = PendingBodies.read(on);
-      boolean hasEnds = Sql.number(on, "SELECT count(*) FROM pragma_table_info('segments')") > 0;
-      Map<Long, Long> ends = hasEnds ? SegmentEnds.read(on) : Map.of();
-      return Optional.of(new LogCheck.Kept(LogState.read(on).marks(), isPending, ends));
+      return Optional.of(
+          new LogCheck.Kept(LogState.read(on).marks(), isPending, SegmentEnds.read(on)));
     } catch (SQLException | IllegalArgumentException damagedOrOld) {
       return Optional.empty();
     }

@@ -10,8 +10,10 @@ import dev.sorcha.peer.store.log.LogCursor;
 import dev.sorcha.peer.store.log.LogFiles;
 import dev.sorcha.peer.store.log.LogPart;
 import dev.sorcha.peer.store.log.LogRecord;
+import dev.sorcha.peer.store.log.RecordStamps;
 import dev.sorcha.peer.store.log.SealedIndex;
 import dev.sorcha.peer.store.log.Segment;
+import dev.sorcha.peer.store.log.SegmentEnds.End;
 import dev.sorcha.peer.store.log.SegmentEntry;
 import dev.sorcha.peer.store.log.SegmentSurvey;
 import dev.sorcha.peer.store.log.SegmentToc;
@@ -49,7 +51,7 @@ final class LogCheck {
    * @param pending transactions of the outbox and dead letters, which outlive the marks
    * @param ends what {@code SegmentEnds} has saved
    */
-  record Kept(Horizon.Marks marks, Predicate<SegmentEntry> pending, Map<Long, Long> ends) {}
+  record Kept(Horizon.Marks marks, Predicate<SegmentEntry> pending, Map<Long, End> ends) {}
 
   private final Path folder;
   private final LargeFiles large;
@@ -57,6 +59,7 @@ final class LogCheck {
   private final Consumer<Problem> problems;
   private final LongConsumer bytesRead;
   private Optional<Kept> kept = Optional.empty();
+  private RecordStamps stamps = new RecordStamps(Map.of());
   private long transactions;
 
   LogCheck(Path queueFile, Consumer<Problem> problems, LongConsumer bytesRead) {
@@ -86,6 +89,7 @@ final class LogCheck {
    */
   long examine(Optional<Kept> known) throws IOException {
     kept = known;
+    stamps = new RecordStamps(ends());
     NavigableMap<Long, Path> files = LogFiles.expectedFiles(folder);
     for (Map.Entry<Long, Path> file : files.entrySet()) {
       if (Files.notExists(file.getValue())) {
@@ -99,7 +103,10 @@ final class LogCheck {
         .forEach((first, end) -> {
           if (!files.containsKey(first)) {
             reportUnidentified(
-                folder.resolve(LogFiles.segmentName(first)), "is missing", first, end);
+                folder.resolve(LogFiles.segmentName(first)),
+                "is missing",
+                first,
+                end.lastDelivery());
           }
         });
     return transactions;
@@ -132,7 +139,7 @@ final class LogCheck {
     }
   }
 
-  private Map<Long, Long> ends() {
+  private Map<Long, End> ends() {
     return kept.map(Kept::ends).orElse(Map.of());
   }
 
@@ -161,6 +168,11 @@ final class LogCheck {
       Segment segment =
           new Segment(file, _ -> {}, channel, toc, damage, survey.contents(sealed, isLast));
       segment.checkIndex();
+      if (stamps.isForeign(segment)) {
+        problems.accept(new Problem(file, "belongs to another node", RecordStamps.remedy(segment)));
+        bytesRead.accept(channel.size());
+        return;
+      }
       LongSummaryStatistics damaged = examineRecords(segment);
       bytesRead.accept(Math.max(0, channel.size() - segment.bytes()));
       if (damaged.getCount() > 0) {
@@ -170,7 +182,7 @@ final class LogCheck {
       }
       List<Horizon.Range> unidentified = damage.takeUnidentified();
       long last = Math.max(segment.last(), positions.after());
-      long end = ends().getOrDefault(segment.first(), 0L);
+      long end = Optional.ofNullable(ends().get(segment.first())).map(End::lastDelivery).orElse(0L);
       if (unidentified.isEmpty() && last < end) {
         unidentified = List.of(new Horizon.Range(last, end));
       }

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.store.log;
 
+import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.sql.Sql;
 import java.io.IOException;
 import java.sql.Connection;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 /**
  * The last flushed delivery of each segment, kept in the database. It reveals a segment that was
  * lost, cut or rolled back together with its table of contents. The log alone cannot, because
- * sequences may stay unused.
+ * sequences may stay unused. Its {@link RecordStamps} reveal a segment of another node.
  *
  * <p>A row may lag behind its segment. It stays true until its ID is pruned, because compaction
  * keeps the head of every later delivery.
@@ -20,10 +21,13 @@ import java.util.TreeMap;
  */
 public final class SegmentEnds {
 
-  /** Ends by the first position of their segment: those that await an fsync, and those after it. */
-  private final NavigableMap<Long, Long> appended = new TreeMap<>();
+  /** The row of a segment, with the stamps of its first record and its last delivery. */
+  public record End(long lastDelivery, long firstStamp, long lastStamp) {}
 
-  private final NavigableMap<Long, Long> unsaved = new TreeMap<>();
+  /** Ends by the first position of their segment: those that await an fsync, and those after it. */
+  private final NavigableMap<Long, End> appended = new TreeMap<>();
+
+  private final NavigableMap<Long, End> unsaved = new TreeMap<>();
 
   /** Whether the database has rows that no longer describe the log. */
   private boolean isOutdated;
@@ -31,36 +35,61 @@ public final class SegmentEnds {
   /** The newest segment that has a row. */
   private long newestSaved;
 
-  /** Reads the ends whose records must exist, by the first position of their segment. */
-  public static NavigableMap<Long, Long> read(Connection on) throws SQLException {
-    NavigableMap<Long, Long> ends = new TreeMap<>();
-    Sql.each(
-        on,
-        "SELECT first_place, last_delivery FROM segments, retention"
-            + " WHERE last_delivery > ids_through AND last_delivery <= given_through",
-        row -> ends.put(row.getLong(1), row.getLong(2)));
+  /** The stamp of the newest segment's first record. */
+  private long firstStamp = RecordStamps.NONE;
+
+  /**
+   * Reads the ends whose records must exist, by the first position of their segment. A check also
+   * reads databases that are not migrated, which may lack the stamps or the whole table.
+   */
+  public static NavigableMap<Long, End> read(Connection on) throws SQLException {
+    NavigableMap<Long, End> ends = new TreeMap<>();
+    List<String> columns =
+        Sql.list(on, "SELECT name FROM pragma_table_info('segments')", row -> row.getString(1));
+    if (!columns.isEmpty()) {
+      Sql.each(
+          on,
+          "SELECT first_place, last_delivery, "
+              + (columns.contains("first_stamp") ? "first_stamp, last_stamp" : "0, 0")
+              + " FROM segments, retention"
+              + " WHERE last_delivery > ids_through AND last_delivery <= given_through",
+          row -> ends.put(row.getLong(1), new End(row.getLong(2), row.getLong(3), row.getLong(4))));
+    }
     return ends;
   }
 
   /**
    * Compares the database with a log that was just opened, and reports lost records to its {@link
    * Damage}. Their rows stay until the commit that also saves the gaps.
+   *
+   * @throws StoreException if the log has a segment of another node
    */
-  public void load(Connection on, LogReads log, LogState state) throws SQLException, IOException {
-    NavigableMap<Long, Long> saved = read(on);
-    for (long end : saved.values()) {
+  public void load(Connection on, LogReads log, LogState state)
+      throws SQLException, IOException, StoreException {
+    NavigableMap<Long, End> saved = read(on);
+    for (End row : saved.values()) {
+      long end = row.lastDelivery();
       LogCursor at = log.after(end - 1);
       long next = at.next() ? at.entry().position() : state.maxAssigned() + 1;
       if (next != end) {
         log.damage().addUnidentified(lastBefore(end, log), next - 1);
       }
     }
+    RecordStamps stamps = new RecordStamps(saved);
     for (LogPart part : log.parts().values()) {
       if (part instanceof Segment segment) {
+        if (stamps.isForeign(segment)) {
+          throw new StoreException(
+              segment.file(),
+              "belongs to another node",
+              "the database knows other transactions in its place",
+              RecordStamps.remedy(segment));
+        }
+        firstStamp = RecordStamps.at(segment, segment.first());
         addLastDelivery(segment);
       }
     }
-    unsaved.values().removeIf(end -> end <= state.marks().ids());
+    unsaved.values().removeIf(end -> end.lastDelivery() <= state.marks().ids());
     isOutdated = !unsaved.equals(saved);
     if (!isOutdated) {
       written();
@@ -84,7 +113,8 @@ public final class SegmentEnds {
     for (int number = segment.count(); number > 0; number--) {
       for (SegmentEntry entry : segment.entries(number - 1, number)) {
         if (!entry.is(LogRecord.RETURNED)) {
-          unsaved.put(segment.first(), entry.position());
+          long lastStamp = RecordStamps.at(segment, entry.position());
+          unsaved.put(segment.first(), new End(entry.position(), firstStamp, lastStamp));
           return;
         }
       }
@@ -93,9 +123,13 @@ public final class SegmentEnds {
 
   /** Notes records that were appended to a segment. */
   void onAppend(Segment segment, List<LogRecord> records) {
+    if (records.getFirst().position() == segment.first()) {
+      firstStamp = RecordStamps.of(records.getFirst());
+    }
     for (LogRecord record : records.reversed()) {
       if (!record.is(LogRecord.RETURNED)) {
-        appended.put(segment.first(), record.position());
+        appended.put(
+            segment.first(), new End(record.position(), firstStamp, RecordStamps.of(record)));
         return;
       }
     }
@@ -126,9 +160,13 @@ public final class SegmentEnds {
       }
       Sql.updateEach(
           on,
-          "INSERT OR REPLACE INTO segments (first_place, last_delivery) VALUES (?, ?)",
+          "INSERT OR REPLACE INTO segments (first_place, last_delivery, first_stamp, last_stamp)"
+              + " VALUES (?, ?, ?, ?)",
           List.copyOf(unsaved.entrySet()),
-          end -> List.of(end.getKey(), end.getValue()));
+          row -> {
+            End end = row.getValue();
+            return List.of(row.getKey(), end.lastDelivery(), end.firstStamp(), end.lastStamp());
+          });
     }
   }
 

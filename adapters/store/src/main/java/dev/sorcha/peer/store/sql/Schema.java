@@ -288,6 +288,11 @@ public record Schema(String content, int applicationId, int before, List<String>
                 subscriber TEXT PRIMARY KEY REFERENCES subscribers ON DELETE CASCADE,
                 count INTEGER NOT NULL
               ) STRICT;
+              """,
+              """
+              -- What tells a segment from one of another node; see RecordStamps.
+              ALTER TABLE segments ADD COLUMN first_stamp INTEGER NOT NULL DEFAULT 0;
+              ALTER TABLE segments ADD COLUMN last_stamp INTEGER NOT NULL DEFAULT 0;
               """));
 
   /** Known peers. */

@@ -272,6 +272,8 @@ final class StoredSpillTest {
       OpenStore.run(shell, "DROP TABLE rejections");
       OpenStore.run(shell, "DROP TABLE counted_rejections");
       OpenStore.run(shell, "DROP TABLE expired_counts");
+      OpenStore.run(shell, "ALTER TABLE segments DROP COLUMN first_stamp");
+      OpenStore.run(shell, "ALTER TABLE segments DROP COLUMN last_stamp");
       OpenStore.run(shell, "DROP TABLE rejected_chunks");
       OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN topics");
       OpenStore.run(shell, "ALTER TABLE subscribers DROP COLUMN application");
