@@ -1,6 +1,7 @@
 package dev.sorcha.peer.store.log;
 
 import dev.sorcha.peer.core.model.TxId;
+import dev.sorcha.peer.store.disk.DiskFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -53,10 +54,12 @@ public final class RecordStamps {
 
   /** Tells an operator what to do with a foreign segment. */
   public static String remedy(Segment foreign) {
-    return "move it and "
+    return "move away this file, "
         + foreign.toc().file()
-        + " away, and put this node's own segment back if you have it; otherwise subscribers are"
-        + " told of a gap";
+        + " and all other files from that node; then put this node's own segment back from a backup"
+        + " or from "
+        + Quarantine.folderOf(DiskFiles.folderOf(foreign.file()))
+        + ", where a start may have moved it; without it, subscribers are told of a gap";
   }
 
   static long at(Segment segment, long position) throws IOException {

@@ -163,6 +163,21 @@ final class ForeignSegmentTest {
   }
 
   @Test
+  void remedyForAForeignTableLeadsToTheOwnSegmentThatWasSetAside() throws Exception {
+    byte[] saved = Files.readAllBytes(segment(own, 1));
+    copyFromOther(1, 15, true);
+    Files.write(segment(own, 1), saved);
+    Path aside = Quarantine.folderOf(LogFiles.folderOf(database(own)));
+
+    assertThatThrownBy(() -> OpenStore.in(own, CONFIG).close())
+        .hasMessageContaining(aside.toString());
+    moveAway(1);
+    Files.move(aside.resolve(LogFiles.segmentName(1)), segment(own, 1));
+
+    assertOpensWhole();
+  }
+
+  @Test
   void logOfAnEarlierVersionGetsItsStampsAtTheFirstStart() throws Exception {
     try (Connection shell = OpenStore.shell(database(own))) {
       OpenStore.run(shell, "UPDATE segments SET first_stamp = 0, last_stamp = 0");
