@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.base.facts.ShareOwner;
+import dev.sorcha.peer.core.boundary.Change;
 import dev.sorcha.peer.core.model.PeerId;
+import dev.sorcha.peer.core.model.Transaction;
 import dev.sorcha.peer.store.StoreException;
 import dev.sorcha.peer.store.delivery.Bookmark;
 import dev.sorcha.peer.store.disk.FileNames;
@@ -14,6 +16,7 @@ import dev.sorcha.peer.topics.index.MessageSelection;
 import dev.sorcha.peer.topics.indexing.IndexLimits;
 import dev.sorcha.peer.topics.order.Origin;
 import dev.sorcha.peer.topics.order.Placement;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -117,6 +120,42 @@ final class BookmarkTest {
     node.pruneThrough(2);
     rebuild();
     assertThat(unread()).isEqualTo("pruned a3");
+  }
+
+  @Test
+  void pruningBeyondTheBookmarkOfAnUnsavedIndexIsAGapAndRepeatsNothing() throws Exception {
+    Path index = node.folder.resolve(FileNames.TOPICS);
+    arrive("a1");
+    node.stop();
+    byte[] beforeTheCrash = Files.readAllBytes(index);
+    node.start();
+    // A submission outlasts the pruning while it is in the outbox.
+    byte[] submitted = node.seal(IndexedNode.MILL, node.header("stock.b", 1, 1, 0, 0));
+    node.store.save(new Change.Accept(Transaction.owning(submitted)));
+    node.work();
+    acknowledge(2);
+    node.restart();
+    arrive("c1 a2");
+    node.pruneThrough(3);
+    node.stop();
+    Database.delete(index);
+    Files.write(index, beforeTheCrash);
+
+    node.start();
+
+    assertThat(unread()).isEqualTo("pruned a2");
+  }
+
+  @Test
+  void subscriberThatPruningHasOvertakenCausesNoGapForAnother() throws Exception {
+    node.store.subscribers().open(ShareOwner.EMBEDDED, "slow", 0, 0, STOCK.text()).join();
+    arrive("a1 a2 a3");
+    node.store.subscribers().acknowledge("slow", 1).join();
+    acknowledge(3);
+    node.restart();
+    node.pruneThrough(3);
+    rebuild();
+    assertThat(unread()).isEmpty();
   }
 
   @Test

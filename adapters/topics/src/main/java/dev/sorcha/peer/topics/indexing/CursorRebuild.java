@@ -34,6 +34,7 @@ final class CursorRebuild {
   private final MessageOrder order;
   private final HoleJudge judge;
   private final IndexWriter entries;
+  private final GapNotices notices;
 
   /** The subscribers that wait for their cursors, by the sequences of their bookmarks. */
   private final TreeMap<Long, List<Subscriber>> pending = new TreeMap<>();
@@ -48,7 +49,8 @@ final class CursorRebuild {
       IndexProgress progress,
       MessageOrder order,
       HoleJudge judge,
-      IndexWriter entries)
+      IndexWriter entries,
+      GapNotices notices)
       throws StoreException {
     this.shared = shared;
     this.store = shared.context().store();
@@ -56,6 +58,7 @@ final class CursorRebuild {
     this.order = order;
     this.judge = judge;
     this.entries = entries;
+    this.notices = notices;
     long end = progress.rebuiltThrough() > 0 ? progress.rebuiltThrough() : store.lastSequence();
     long newest = shared.index().newestEnvelope().map(Map.Entry::getValue).orElse(0L);
     store
@@ -103,11 +106,6 @@ final class CursorRebuild {
     if (Math.max(shared.scanner().cursor(), offered - 1) < nextSequence()) {
       return false;
     }
-    if (store.firstSequence() - 1 > nextSequence()) {
-      // Unread messages may be pruned, and the cursors must stay before the notice of that.
-      pending.pollFirstEntry().getValue().forEach(reader -> points.set(reader, 0));
-      return true;
-    }
     for (int step = 0; step < MAX_STEPS_PER_TURN && hasPositions.getAsBoolean(); step++) {
       if (order.mayHaveReady()) {
         order.releaseReady();
@@ -142,7 +140,12 @@ final class CursorRebuild {
     if (result.isCompletedExceptionally()) {
       throw new StoreException("the cursors of subscribers cannot be saved; check the disk");
     }
-    pending.pollFirstEntry().getValue().forEach(reader -> points.set(reader, entries.last()));
+    long cursor = entries.last();
+    if (store.firstSequence() - 1 > nextSequence()) {
+      // Unread messages may be pruned, and the cursors may have passed the notice of that.
+      notices.repeatPruning(entries, shared.context().wallClock());
+    }
+    pending.pollFirstEntry().getValue().forEach(reader -> points.set(reader, cursor));
     return true;
   }
 }

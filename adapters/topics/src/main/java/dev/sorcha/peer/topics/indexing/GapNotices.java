@@ -172,11 +172,21 @@ final class GapNotices {
 
   void writeTo(IndexWriter entries, InstantSource wallClock) throws StoreException {
     if (due.isPresent()) {
-      entries.addNotice(due.get(), wallClock.millis());
+      write(due.get(), entries, wallClock);
       due = Optional.empty();
       beginsRebuild = false;
-      rebuildListener.ifPresent(it -> it.onRebuilt(entries.last(), prunedThrough));
     }
+  }
+
+  /** Writes another notice of the pruning that the scan has passed. A due notice stays due. */
+  void repeatPruning(IndexWriter entries, InstantSource wallClock) throws StoreException {
+    write(Gap.Cause.PRUNED, entries, wallClock);
+  }
+
+  private void write(Gap.Cause cause, IndexWriter entries, InstantSource wallClock)
+      throws StoreException {
+    entries.addNotice(cause, wallClock.millis());
+    rebuildListener.ifPresent(it -> it.onRebuilt(entries.last(), prunedThrough));
   }
 
   /** Returns the first sequence that has to be read again, if damage has been repaired. */

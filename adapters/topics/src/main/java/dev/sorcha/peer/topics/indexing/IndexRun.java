@@ -128,7 +128,8 @@ public final class IndexRun {
     pruner = new IndexPruner(store, shared.index(), tables);
     floods = new FloodWatch(context, shared.index(), shared.leaves());
     bookmarks = new BookmarkSaver(shared);
-    cursors = new CursorRebuild(shared, progress, order, judge, tables.entries());
+    notices = new GapNotices(store, progress);
+    cursors = new CursorRebuild(shared, progress, order, judge, tables.entries(), notices);
     leafRows = new LeafRows(file, shared.index());
     var comparison =
         new StrandComparison(
@@ -143,7 +144,6 @@ public final class IndexRun {
             leafRows,
             leaves,
             shared.leaves());
-    notices = new GapNotices(store, progress);
     intake =
         new EnvelopeIntake(
             shared, tables, order, judge, notices, cursors, saver, this::hasPositions);
