@@ -384,6 +384,17 @@ public final class Streams {
     find(id).ifPresent(link -> link.heardGoodbye = true);
   }
 
+  /** A link that this node has dialled to the same peer, and whose hello has yet to arrive. */
+  public Optional<LinkId> ungreetedBeside(LinkId id) {
+    return peerOf(id)
+        .flatMap(peer ->
+            links.values().stream()
+                .filter(link -> link.peer.equals(peer) && link.direction == Direction.OUTBOUND)
+                .filter(link -> link.dialect == Dialect.UNKNOWN && !link.isGoing())
+                .map(link -> link.id)
+                .findFirst());
+  }
+
   /** The peer at the other end of a link. */
   public Optional<PeerId> peerOf(LinkId id) {
     return find(id).map(link -> link.peer);

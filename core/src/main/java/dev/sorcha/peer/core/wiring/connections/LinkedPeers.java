@@ -260,6 +260,14 @@ public final class LinkedPeers {
 
   public void onGoodbye(LinkId link, PeerId from, CloseReason reason, Instant now, Effects out) {
     links.streams().onGoodbye(link);
+    if (reason == CloseReason.DUPLICATE) {
+      // This goodbye may overtake the hello on the link that stays. The peer would not notice a
+      // break between the two links, and so would not repeat what this node forgets in it.
+      links
+          .streams()
+          .ungreetedBeside(link)
+          .ifPresent(stays -> onLinkOutcome(stays, links.onHello(stays, false, out), now, out));
+    }
     if (links.isLeaf(from)) {
       return;
     }
