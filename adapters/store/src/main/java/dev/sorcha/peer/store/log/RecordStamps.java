@@ -87,6 +87,6 @@ public final class RecordStamps {
   }
 
   private static int checksum(ByteBuffer fields) {
-    return LogRecord.checksum(fields.array(), 0, fields.position());
+    return LogRecord.checksum(fields.array(), fields.arrayOffset(), fields.position());
   }
 }
