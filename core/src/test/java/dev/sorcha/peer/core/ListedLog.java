@@ -65,6 +65,11 @@ public record ListedLog(
   }
 
   @Override
+  public Optional<Restore> latestRestore() {
+    return Optional.empty();
+  }
+
+  @Override
   public OptionalLong resolve(LogPosition cursor) {
     return cursor.run() == run() ? OptionalLong.of(cursor.position()) : OptionalLong.empty();
   }

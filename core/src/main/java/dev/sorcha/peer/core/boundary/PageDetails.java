@@ -20,6 +20,8 @@ import java.util.Optional;
  * @param scope present if the page answers a {@link LeafQuery}
  * @param isRestored whether the server has yet to show that it has the full history again after a
  *     restore, so that the end of its log shows nothing either
+ * @param restoreAge the age of the server's latest restore, if the page passes the positions that
+ *     it has undone
  */
 @RecordBuilder
 public record PageDetails(
@@ -31,7 +33,8 @@ public record PageDetails(
     List<Loss> losses,
     Optional<FirstContact> firstContact,
     Optional<LeafScope> scope,
-    boolean isRestored)
+    boolean isRestored,
+    Optional<Duration> restoreAge)
     implements PageDetailsBuilder.With {
 
   public static final int MAX_OMISSIONS = 16;
@@ -51,7 +54,17 @@ public record PageDetails(
       List<Omission> omitted,
       List<Loss> losses,
       Optional<FirstContact> firstContact) {
-    this(run, isLast, pruned, oldAge, omitted, losses, firstContact, Optional.empty(), false);
+    this(
+        run,
+        isLast,
+        pruned,
+        oldAge,
+        omitted,
+        losses,
+        firstContact,
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   /** The patterns that a hub applies, if they are not those that its leaf has asked for. */

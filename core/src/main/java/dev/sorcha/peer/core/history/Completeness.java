@@ -23,6 +23,9 @@ public final class Completeness {
   private OptionalInstant rolledBackAt = OptionalInstant.NONE;
   private boolean hasCaughtUp;
 
+  /** Whether this node has been running and able to store since {@code completeUntil}. */
+  private boolean isUninterrupted;
+
   Completeness(Runnable onChanged) {
     this.onChanged = onChanged;
   }
@@ -87,6 +90,14 @@ public final class Completeness {
     }
   }
 
+  public boolean isUninterrupted() {
+    return isUninterrupted;
+  }
+
+  public void onStorageChanged() {
+    isUninterrupted = false;
+  }
+
   /** Whether this node still has what it stored itself at a time, which a rollback may undo. */
   public boolean hasOwnRecords(Instant time) {
     return rolledBackAt.isBefore(time) || !completeUntil.isBefore(time);
@@ -109,6 +120,7 @@ public final class Completeness {
 
   void onComplete(Instant time, OptionalInstant saved) {
     completeUntil = OptionalInstant.of(time);
+    isUninterrupted = true;
     if (!saved.isAfter(time.minus(RESOLUTION)) || !saved.isBefore(time.plus(RESOLUTION))) {
       onChanged.run();
     }

@@ -85,7 +85,16 @@ final class HubPositionsTest {
 
   private static PageDetails page(Optional<LeafScope> scope) {
     return new PageDetails(
-        1, true, List.of(), Duration.ZERO, List.of(), List.of(), Optional.empty(), scope, false);
+        1,
+        true,
+        List.of(),
+        Duration.ZERO,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        scope,
+        false,
+        Optional.empty());
   }
 
   private static LogPosition at(long position) {

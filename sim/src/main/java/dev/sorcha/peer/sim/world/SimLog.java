@@ -82,6 +82,11 @@ final class SimLog implements LogView {
   }
 
   @Override
+  public Optional<Restore> latestRestore() {
+    return Optional.empty();
+  }
+
+  @Override
   public OptionalLong resolve(LogPosition cursor) {
     return cursor.run() == RUN && cursor.position() <= last()
         ? OptionalLong.of(cursor.position())

@@ -1,5 +1,6 @@
 package dev.sorcha.peer.store.engine;
 
+import dev.sorcha.peer.base.facts.Gap;
 import dev.sorcha.peer.core.boundary.Effect;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.Input;
@@ -12,6 +13,7 @@ import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import dev.sorcha.peer.store.StoreConfig;
 import dev.sorcha.peer.store.StoreException;
+import dev.sorcha.peer.store.delivery.Gaps;
 import dev.sorcha.peer.store.log.Horizon;
 import dev.sorcha.peer.store.log.LogReads;
 import dev.sorcha.peer.store.log.LogRecord;
@@ -58,6 +60,7 @@ public final class LogPages {
   private final TransactionLog log;
   private final LogReads records;
   private final BodyReads bodies;
+  private final Gaps gaps;
   private final LongSupplier last;
 
   /** A later record is still being written: readers do not see it, and the write may fail. */
@@ -76,7 +79,7 @@ public final class LogPages {
 
   LogPages(
       StoreReader reader,
-      TransactionLog log,
+      OpenFiles files,
       BodyReads bodies,
       LongSupplier last,
       LongSupplier lastCommitted,
@@ -85,7 +88,8 @@ public final class LogPages {
       StoreConfig config) {
     this.inventory = inventory;
     this.reader = reader;
-    this.log = log;
+    this.log = files.log;
+    this.gaps = files.gaps;
     this.records = log.reads();
     this.bodies = bodies;
     this.last = last;
@@ -270,6 +274,14 @@ public final class LogPages {
     @Override
     public List<Start> starts() {
       return identity.starts();
+    }
+
+    @Override
+    public Optional<Restore> latestRestore() {
+      return gaps.known().all().reversed().stream()
+          .filter(it -> it.gap().cause() == Gap.Cause.RESTORED)
+          .findFirst()
+          .map(it -> new Restore(it.gap().through(), Instant.ofEpochMilli(it.sinceMillis())));
     }
 
     @Override

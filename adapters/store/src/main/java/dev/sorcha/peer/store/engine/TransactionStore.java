@@ -115,7 +115,7 @@ public final class TransactionStore implements AutoCloseable {
     this.pages =
         new LogPages(
             reader,
-            files.log,
+            files,
             bodies,
             this::maxAssignedSequence,
             this::lastSequence,

@@ -78,7 +78,8 @@ final class LeafListing {
               List.of(),
               Optional.empty(),
               Optional.of(LeafScope.changedTo(patterns)),
-              /* isRestored= */ false);
+              /* isRestored= */ false,
+              Optional.empty());
       return new LeafPage(request.after(), List.of(), request.after(), 0, details);
     }
     LeafInterest interest = interestOf(request, patterns);
@@ -261,7 +262,8 @@ final class LeafListing {
             losses,
             contact,
             request.query().leaf().map(_ -> LeafScope.of(patterns)),
-            /* isRestored= */ false);
+            /* isRestored= */ false,
+            Optional.empty());
     if (isLast) {
       return new LeafPage(start, entries, index.last(), 0, details);
     }

@@ -3,6 +3,7 @@ package dev.sorcha.peer.core.history.losses;
 import dev.sorcha.peer.core.boundary.HistoryPage;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
+import dev.sorcha.peer.core.boundary.OptionalInstant;
 import dev.sorcha.peer.core.model.PeerId;
 import dev.sorcha.peer.core.model.TxId;
 import java.time.Instant;
@@ -41,6 +42,7 @@ public final class Shortfall {
 
   private final LinkedHashMap<Key, SkippedRange> ranges = new LinkedHashMap<>();
   private final LinkedHashMap<Long, Loss> passedOn = new LinkedHashMap<>();
+  private OptionalInstant restoredAt = OptionalInstant.NONE;
 
   public Shortfall(PeerId peer, Instant now) {
     this.peer = peer;
@@ -81,6 +83,12 @@ public final class Shortfall {
     }
   }
 
+  /** Adds the unknown records that a restore has removed from the neighbour's log. */
+  public void addRestore(LogPosition pageEnd, Instant at) {
+    restoredAt = OptionalInstant.of(at);
+    through = pageEnd;
+  }
+
   /** The part of the neighbour's log that is concerned. */
   public SkippedRange range() {
     return new SkippedRange(peer, through, since);
@@ -104,17 +112,19 @@ public final class Shortfall {
    * @param lacking those of the {@link #ids} that the store still lacks
    * @param isCovered whether this node has dealt with a loss of the neighbour by now
    * @param isNoGap judges a range by the cursors that this node has by now
+   * @param completeUntil when this node last had everything of another log
    */
   public List<Lost> judge(
       List<TxId> lacking,
       Predicate<Loss> isCovered,
       Predicate<SkippedRange> isNoGap,
+      OptionalInstant completeUntil,
       RandomGenerator random) {
     List<Lost> losses = new ArrayList<>();
     passedOn.values().stream()
         .filter(isCovered.negate())
         .forEach(loss -> losses.add(new Lost(loss, List.of())));
-    boolean isPossible = false;
+    boolean isPossible = restoredAt.isAfter(completeUntil);
     for (SkippedRange range : ranges.values().stream().filter(isNoGap.negate()).toList()) {
       if (range.log().equals(peer)) {
         isPossible = true;

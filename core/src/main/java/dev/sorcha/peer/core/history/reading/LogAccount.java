@@ -1,6 +1,7 @@
 package dev.sorcha.peer.core.history.reading;
 
 import dev.sorcha.peer.core.boundary.CatchUpState.Cursor;
+import dev.sorcha.peer.core.boundary.CatchUpState.HistoryRead;
 import dev.sorcha.peer.core.boundary.LogMemory;
 import dev.sorcha.peer.core.boundary.LogPosition;
 import dev.sorcha.peer.core.boundary.Loss;
@@ -192,6 +193,7 @@ final class LogAccount {
   private void noteDetails(ReadPage page, PageDetails details, Instant now) {
     state.hubs().onPage(peer, details, page.arrivedAt());
     details.firstContact().ifPresent(first -> onFirstContact(first, page, now));
+    details.restoreAge().ifPresent(age -> onRestore(page.arrivedAt().minus(age), now));
     for (PageDetails.Omission omission : details.omitted()) {
       Instant newest = page.arrivedAt().minus(omission.age());
       var copy =
@@ -215,6 +217,23 @@ final class LogAccount {
         cursors.passOver(loss.source(), loss.through());
         cursors.passOver(peer, reached.at(loss.position()));
       }
+    }
+  }
+
+  /**
+   * A restored log cannot list what it has lost, so only another log shows that this node has it.
+   */
+  private void onRestore(Instant restoredAt, Instant now) {
+    // What such a node lacks has never had a second copy.
+    boolean isSurvivorOfPair =
+        state.times().isUninterrupted()
+            && cursors.neighbours().allMatch(cursors.keysOf(peer).toList()::contains);
+    // Its readers have been told, and its history is partial until it has read an intact log.
+    boolean isRestoredArchive = state.historyRead() == HistoryRead.RESTORED;
+    if (state.times().completeUntil().isBefore(restoredAt)
+        && !isSurvivorOfPair
+        && !isRestoredArchive) {
+      openShortfall(now).addRestore(reached, restoredAt);
     }
   }
 

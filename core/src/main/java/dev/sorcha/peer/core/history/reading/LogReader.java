@@ -483,6 +483,7 @@ public final class LogReader implements NeighbourLogs {
   /** No log is read while this node cannot store. Afterwards, each is read as on a new link. */
   public void onStorageChanged(boolean canStore, Instant now, Effects out) {
     isSuspended = !canStore;
+    state.times().onStorageChanged();
     List.copyOf(reading).forEach(source -> end(source, "this node cannot store", now, out));
     sources.values().forEach(source -> source.startOver(now));
     losses.restartWait(now);

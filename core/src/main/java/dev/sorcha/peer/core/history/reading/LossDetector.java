@@ -122,6 +122,7 @@ final class LossDetector {
             isReported ? List.of() : stillLacking,
             loss -> state.cursors().covers(loss, shortfall.since()),
             source.account()::settle,
+            state.times().completeUntil(),
             random);
     for (Shortfall.Lost lost : losses) {
       Loss loss = lost.loss();

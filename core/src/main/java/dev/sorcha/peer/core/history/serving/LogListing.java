@@ -123,13 +123,20 @@ public final class LogListing {
         next + remaining,
         new HistoryPage.Late(late, Ages.of(newestLate, now)),
         new PageDetails(
-            log.run(),
-            remaining == 0,
-            List.of(),
-            ageOf(oldAt),
-            omissions,
-            List.of(),
-            firstContact));
+                log.run(),
+                remaining == 0,
+                List.of(),
+                ageOf(oldAt),
+                omissions,
+                List.of(),
+                firstContact)
+            .withRestoreAge(restoreAge(start, next)));
+  }
+
+  private Optional<Duration> restoreAge(long after, long through) {
+    return log.latestRestore()
+        .filter(it -> after < it.through() && it.through() <= through)
+        .map(it -> ageOf(it.at()));
   }
 
   /**

@@ -248,7 +248,8 @@ public final class LogServer {
                             it.joinPosition(),
                             Times.shorter(it.completeAge(), complete))),
             Optional.empty(),
-            state.historyRead() == HistoryRead.RESTORED);
+            state.historyRead() == HistoryRead.RESTORED,
+            read.restoreAge());
     return new Frame.History.Page(page.after(), old, recent, next, page.end(), details);
   }
 

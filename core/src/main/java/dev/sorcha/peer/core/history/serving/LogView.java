@@ -33,11 +33,20 @@ public interface LogView {
    */
   record Start(long position, Duration pause) {}
 
+  /**
+   * A return of this node to a backup or snapshot.
+   *
+   * @param through the records that it has undone lay at or before this position
+   */
+  record Restore(long through, Instant at) {}
+
   /** The current run of this node. */
   long run();
 
   /** The latest starts of this node, oldest first. */
   List<Start> starts();
+
+  Optional<Restore> latestRestore();
 
   /**
    * Returns the position up to which the log is still the one that a cursor was taken in; empty if

@@ -628,7 +628,8 @@ final class LogReaderTest {
             List.of(),
             first,
             Optional.of(scope),
-            false);
+            false,
+            Optional.empty());
     send(HUB, 0, List.of(), List.of(), 3, 3, details);
     pass(40);
 

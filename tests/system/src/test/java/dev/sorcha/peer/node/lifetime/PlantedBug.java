@@ -137,7 +137,8 @@ enum PlantedBug {
             this == LOSSES_ARE_NOT_PASSED_ON ? List.of() : details.losses(),
             details.firstContact(),
             details.scope(),
-            details.isRestored()));
+            details.isRestored(),
+            details.restoreAge()));
   }
 
   private List<TxId> pruned(Frame.History.Page page, PageDetails details) {

@@ -79,6 +79,7 @@ final class LogCodec {
               .setSourceThrough(omission.sourceThrough())
               .setSource(omission.source().map(LogCodec::bytes).orElse(ByteString.EMPTY)));
     }
+    details.restoreAge().ifPresent(age -> message.setRestoreAge(age.toMillis()));
     details.scope().ifPresent(scope -> LeafReadCodec.encode(scope, message));
     for (Loss loss : details.losses()) {
       message.addLosses(
@@ -139,7 +140,8 @@ final class LogCodec {
                     first.getFullHistory()))
             : Optional.empty(),
         LeafReadCodec.decode(message),
-        message.getRestored());
+        message.getRestored(),
+        message.hasRestoreAge() ? Optional.of(age(message.getRestoreAge())) : Optional.empty());
   }
 
   static HistoryCursors encode(History.Cursors frame) {

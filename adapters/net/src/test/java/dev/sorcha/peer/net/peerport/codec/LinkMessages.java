@@ -95,7 +95,8 @@ public final class LinkMessages implements FuzzTarget {
             List.of(new Loss(1, source, new LogPosition(7, 2), 3, 4)),
             Optional.of(new PageDetails.FirstContact(4, 5, age)),
             Optional.of(LeafScope.changedTo(List.of("all.*")).with(new LeafScope.Doubt(1, age))),
-            true);
+            true,
+            Optional.of(age));
     frames.add(new Frame.History.Page(7, offered, offered, 9, 20, details));
     frames.add(new Frame.History.Unavailable(List.of(id), List.of(id)));
     frames.add(new Frame.History.Ack(new LogPosition(1, 2)));
