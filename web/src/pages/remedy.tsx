@@ -12,7 +12,7 @@ const WORDING: Record<string, string> = {
   'delivery.uncertain': 'If the applications need every transaction, import an export of a node that still has them. Then dismiss this note.',
   'discovery.stale': 'Ask all peers again. The list below shows which of them do not answer.',
   'history.incomplete': 'Start or connect a complete archive node, or import an export of one. If the rest is gone for good, dismiss this warning.',
-  'history.lost': 'Import an export of a node that still has them, and raise Retention.Size on the peers. Then dismiss this warning.',
+  'history.lost': 'Import an export of a node that still has them, or submit them again. If the peers pruned them, raise Retention.Size there. Then dismiss this warning.',
   'history.retention-filling': `Bring the member online, or raise Retention.Size and free disk space. ${RETIRED}`,
   'limits.flood': 'Wait if the node is catching up. Otherwise, look in the events for a peer that breaks the protocol, and ban it on its page.',
   'net.degraded': 'The list below shows which peers do not answer, and why.',

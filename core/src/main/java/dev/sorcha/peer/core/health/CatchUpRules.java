@@ -200,7 +200,9 @@ final class CatchUpRules {
             certain > 0
                 ? "this node has missed at least %s, which no linked peer had"
                     .formatted(Text.count(certain, "transaction"))
-                : "the log of %s no longer shows everything that this node may have missed"
-                    .formatted(source)));
+                : "the log of "
+                    + source
+                    + " no longer shows everything that this node may have missed, as after"
+                    + " pruning or a restore"));
   }
 }

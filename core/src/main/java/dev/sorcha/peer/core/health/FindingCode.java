@@ -625,11 +625,11 @@ public enum FindingCode {
       Severity.WARNING,
       Duration.ZERO,
       "Transactions were missed",
-      "Transactions were pruned or damaged at a peer before this node had read them, and no linked"
-          + " peer has them. Applications learn of it with their next delivery. The finding ends"
-          + " when a repair or another member has supplied them, or after a week.",
-      "start a member that still has them or import its export, and raise Retention.Size on the"
-          + " peers. Then run 'sorcha-peer dismiss history.lost'",
+      "A peer has lost transactions by pruning, damage or a restore before this node had read them,"
+          + " and no linked peer has them. Applications learn of it with their next delivery. The"
+          + " finding ends when a repair or another member has supplied them, or after a week.",
+      "start a member that still has them, import its export, or submit them again. If the peers"
+          + " pruned them, raise Retention.Size there. Then run 'sorcha-peer dismiss history.lost'",
       List.of("transactions.too-large")),
   DELIVERY_UNCERTAIN(
       "delivery.uncertain",
