@@ -166,15 +166,14 @@ public final class RecoveryRule {
 
   /**
    * What predates the index is wanted only if no member has passed it, and the hub would recognise
-   * it.
+   * it. Only the leaf can then tell its age, because a slow clock may have signed it.
    */
   private static Optional<Comparison.Lack> lackOfUnknown(
       Comparison.End end, long passedByMembers, Memory memory) {
+    boolean isPassed = passedByMembers >= end.number();
     long notBefore =
-        passedByMembers >= end.number()
-            ? memory.strandsSince()
-            : Math.min(memory.strandsSince(), memory.idsSince());
-    if (end.time() < notBefore) {
+        isPassed ? memory.strandsSince() : Math.min(memory.strandsSince(), memory.idsSince());
+    if (isPassed && end.time() < notBefore) {
       return Optional.empty();
     }
     boolean isPartlyPassed = 0 < passedByMembers && passedByMembers < end.number();

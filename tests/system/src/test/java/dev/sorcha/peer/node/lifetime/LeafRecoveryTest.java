@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lives in which only a shop still has its sales. Each ends with the audit of all promises. */
 @Tag("system")
@@ -117,6 +118,40 @@ final class LeafRecoveryTest {
               script.pass(Script.EVICTION);
 
               assertThat(script.envelopes()).hasSize(3).allMatch(it -> hub.holds(it.id()));
+            });
+    assertThat(life.broken()).as(life::toString).isEmpty();
+  }
+
+  /** By their signed times, the sales are older than all that the surviving hub remembers. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void survivorGetsTheFirstSalesOfAShopWhoseClockWasSlow(boolean isCorrected) {
+    Transcript life =
+        Script.runWithTopics(
+            Scenario.small(true, 0),
+            Messaging.Bug.NONE,
+            script -> {
+              Node survivor = script.start();
+              Node lost = script.start();
+              Node shop = script.startLeaf(null);
+              script.submit(survivor, 600);
+              script.pass(Script.EXCHANGE);
+              script.stop(survivor);
+              script.bootWithClock(shop, Duration.ofDays(-1));
+              script.publish(shop, 2);
+              if (isCorrected) {
+                script.correctClock(shop);
+              }
+              script.pass(Script.EVICTION);
+              script.expectEmptyOutbox(shop);
+              script.stop(lost);
+              script.lifetime.world.remove(lost);
+
+              script.restart(survivor);
+              script.pass(Duration.ofMinutes(1));
+
+              assertThat(script.envelopes()).hasSize(2).allMatch(it -> survivor.holds(it.id()));
+              script.start();
             });
     assertThat(life.broken()).as(life::toString).isEmpty();
   }
