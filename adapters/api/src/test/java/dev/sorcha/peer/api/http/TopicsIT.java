@@ -338,12 +338,18 @@ final class TopicsIT {
     assertThat(codeOf(post("/topics/release", request))).isEqualTo("MISSING_RIGHT");
   }
 
+  /** Takes all steps, because each ends after a limited time. */
   private List<String> search(String query) throws Exception {
-    return get("/messages/search?" + query)
-        .required("messages")
-        .valueStream()
-        .map(it -> it.path("id").asString())
-        .toList();
+    List<String> ids = new ArrayList<>();
+    String terms = query.replaceFirst("before=\\d+", "");
+    JsonNode step = get("/messages/search?" + query);
+    while (true) {
+      step.required("messages").forEach(it -> ids.add(it.path("id").asString()));
+      if (!step.hasNonNull("next")) {
+        return ids;
+      }
+      step = get("/messages/search?before=" + step.path("next") + "&" + terms);
+    }
   }
 
   @Test
