@@ -58,6 +58,15 @@ final class CursorOffer {
     return entries.stream().filter(it -> !it.log().equals(neighbour)).toList();
   }
 
+  /**
+   * Whether the neighbour may have left out transactions that arrived after a time. They can lie
+   * before any of its cursors, because it adopts those of a node whose log it has passed over.
+   */
+  boolean hasPassedOverSince(OptionalInstant time) {
+    return passedOverUntil.isAfter(time)
+        && entries.stream().anyMatch(it -> it.cursor().passedOver() > 0);
+  }
+
   boolean isJudged() {
     return isJudged;
   }

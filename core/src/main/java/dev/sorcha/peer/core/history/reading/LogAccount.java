@@ -385,9 +385,11 @@ final class LogAccount {
       state.times().onCaughtUp();
       List<PeerId> keys = cursors.keysOf(peer).toList();
       cursors.of(peer).ifPresent(own -> state.losses().recover(keys, peer, own));
-      taken.entries().stream()
-          .filter(CursorOffer.Entry::isAdoptable)
-          .forEach(it -> state.losses().recover(keys, it.log(), it.cursor()));
+      if (!taken.hasPassedOverSince(state.times().firstStartTime())) {
+        taken.entries().stream()
+            .filter(CursorOffer.Entry::isAdoptable)
+            .forEach(it -> state.losses().recover(keys, it.log(), it.cursor()));
+      }
     }
     return taken.entries();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.sorcha.peer.core.boundary.CatchUpState;
 import dev.sorcha.peer.core.boundary.Input;
 import dev.sorcha.peer.core.boundary.Report;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,37 @@ final class RecoveredLossTest {
       var reported = lossesOf(shop);
 
       script.restart(other);
+      script.pass(Script.EVICTION);
+
+      assertThat(lossesOf(shop)).hasSize(1).isEqualTo(reported);
+    });
+  }
+
+  @Test
+  void newcomerThatHasPassedOverTheLossDoesNotEndTheReport() {
+    Script.check(script -> {
+      Node hub = script.start();
+      Node source = script.start();
+      Node archive = script.startArchive();
+      Node shop = script.start();
+      script.pass(Script.EXCHANGE);
+      script.stop(shop);
+      script.submit(archive, 200);
+      script.pass(Script.EXCHANGE);
+      script.stop(archive);
+      script.stop(hub);
+      script.restart(shop);
+      script.pass(Script.EVICTION);
+      var reported = lossesOf(shop);
+      script.restart(hub);
+      script.skip(Duration.ofHours(1));
+
+      // It learns its cursor in the source's log from the hub, and reads that log only afterwards.
+      script.stop(source);
+      script.start();
+      script.restart(source);
+      script.pass(Script.EVICTION);
+      script.submit(hub, 20);
       script.pass(Script.EVICTION);
 
       assertThat(lossesOf(shop)).hasSize(1).isEqualTo(reported);
