@@ -63,7 +63,12 @@ public final class Mesh {
 
   /** Whether the mesh is full, or becomes full unless the network keeps growing. */
   public boolean isWholeAtRest() {
-    return knownBefore <= config.linkAllAtRestUpTo();
+    return fitsAtRest(knownBefore);
+  }
+
+  /** Whether nodes that know so many peers form a full mesh once no further one appears. */
+  public boolean fitsAtRest(int known) {
+    return known <= config.linkAllAtRestUpTo();
   }
 
   private boolean rests(Instant now) {

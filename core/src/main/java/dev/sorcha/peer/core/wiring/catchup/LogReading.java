@@ -204,7 +204,7 @@ final class LogReading implements LogReader.Local {
   @Override
   public boolean isLargeNetwork(Instant now) {
     // A leaf has few links in a network of any size, and they all last.
-    return !config.membership().isLeaf() && !dialling.isWhole(now);
+    return !config.membership().isLeaf() && dialling.isLargeNetwork(now);
   }
 
   @Override

@@ -162,6 +162,11 @@ public final class Dialling {
     return mesh.isWhole(now);
   }
 
+  /** Whether the other nodes form no full mesh. A node that only dials out takes part in none. */
+  public boolean isLargeNetwork(Instant now) {
+    return membership.isOutboundOnly() ? !mesh.fitsAtRest(directory.known()) : !mesh.isWhole(now);
+  }
+
   /** Whether the network is small enough for a full mesh once it has stopped growing. */
   public boolean isWholeAtRest() {
     return mesh.isWholeAtRest();

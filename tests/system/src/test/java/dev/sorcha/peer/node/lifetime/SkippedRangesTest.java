@@ -37,6 +37,33 @@ final class SkippedRangesTest {
         });
   }
 
+  @Test
+  void meteredNodeOfALargeOpenNetworkReportsNoGapAtAnEarlierNeighbour() {
+    Script.check(
+        Scenario.small(false, 0).with(Mode.ABOVE_MESH_LIMIT).with(Mode.METERED_LINE),
+        script -> {
+          Node present = script.start();
+          Node earlier = script.start();
+          script.stop(present);
+          Node metered = script.start();
+          script.pass(Script.EXCHANGE);
+          script.stop(earlier);
+          script.restart(present);
+          script.pass(Script.EXCHANGE);
+          script.restart(earlier);
+          // The links are too brief for a read, so no cursor in the earlier neighbour's log moves.
+          for (int i = 0; i < 8; i++) {
+            script.lifetime.world.network.cutLinksOf(earlier, () -> true);
+            script.submit(present, 50);
+          }
+
+          script.stop(present);
+          script.pass(Script.EVICTION);
+
+          script.awaitAll(metered, script.submit(earlier, 1));
+        });
+  }
+
   /** A page has two records here, so one of these numbers puts the join inside a page. */
   @ParameterizedTest
   @ValueSource(ints = {3, 4})
